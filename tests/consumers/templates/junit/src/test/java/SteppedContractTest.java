@@ -21,17 +21,15 @@ class SteppedContractTest extends ControllerContract {
   @Override
   protected ControllerUnderTest start(ContractEnvironment env) {
     var controller = ClaimHealthController.forDriver(env.driverName());
-    return ControllerUnderTest.stepped(
-        () -> {
-          var reports = Maps.transformValues(env.vendorHealth(), VolumeHealthReport::of);
-          controller.observeAll(
-              Claim.parseList(list(env, "persistentvolumeclaims")),
-              PersistentVolume.parseList(list(env, "persistentvolumes")));
-          controller.report(Map.copyOf(reports), env.clock().instant());
-          controller.sendDue(
-              r -> send(env, r.method(), r.path(), r.contentType(), r.body()),
-              env.clock()::instant);
-        });
+    return ControllerUnderTest.stepped(() -> {
+      var reports = Maps.transformValues(env.vendorHealth(), VolumeHealthReport::of);
+      controller.observeAll(
+          Claim.parseList(list(env, "persistentvolumeclaims")),
+          PersistentVolume.parseList(list(env, "persistentvolumes")));
+      controller.report(Map.copyOf(reports), env.clock().instant());
+      controller.sendDue(
+          r -> send(env, r.method(), r.path(), r.contentType(), r.body()), env.clock()::instant);
+    });
   }
 
   private static String list(ContractEnvironment env, String resource) throws Exception {

@@ -277,12 +277,11 @@ record JsonPart(JsonNode node, Supplier<String> path, JsonProblems sharedProblem
   /** Records a problem for each field of this object other than the known ones. */
   void addUnknownFieldProblems(String... knownFields) {
     node.fieldNames()
-        .forEachRemaining(
-            name -> {
-              if (!List.of(knownFields).contains(name)) {
-                part(name).addProblem("unknown field");
-              }
-            });
+        .forEachRemaining(name -> {
+          if (!List.of(knownFields).contains(name)) {
+            part(name).addProblem("unknown field");
+          }
+        });
   }
 
   /** Records that this value has the wrong type, unless it is absent or already unreadable. */

@@ -75,9 +75,8 @@ public final class PodHealthAnnotation {
   private static String toJson(String podUid, Map<String, VolumeHealthStatus> health) {
     ObjectNode json = JsonNodeFactory.instance.objectNode().put("podUid", podUid);
     new TreeMap<>(health)
-        .forEach(
-            (volume, status) ->
-                json.withArray("volumeHealth").add(status.toTree(volume, KubernetesVersion.V1_37)));
+        .forEach((volume, status) ->
+            json.withArray("volumeHealth").add(status.toTree(volume, KubernetesVersion.V1_37)));
     return json.toString();
   }
 

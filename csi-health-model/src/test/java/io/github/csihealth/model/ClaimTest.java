@@ -101,8 +101,9 @@ class ClaimTest {
   void aHealthyAnnotationDoesNotHideAnUnreadableStatus() {
     String claim =
         """
-      {'metadata': {'annotations': {'volumehealth.storage.kubernetes.io/health': 'accessible'}},
-       'status': {'healthStatus': 5}}""";
+        {'metadata': {'annotations': {'volumehealth.storage.kubernetes.io/health': 'accessible'}},
+         'status': {'healthStatus': 5}}\
+        """;
 
     assertThat(Claim.fromTree(tree(claim)).health().state()).isEqualTo(HealthState.UNKNOWN);
   }

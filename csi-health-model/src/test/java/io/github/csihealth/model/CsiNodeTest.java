@@ -61,8 +61,9 @@ class CsiNodeTest {
         CsiNode.fromTree(
             JsonText.read(
                 """
-        {"spec": {"drivers": [{"name": "disk"}]},
-         "status": {"storageHealth": [{"name": "nfs", "healthConditions": [{"status": "StorageDegraded"}]}]}}"""));
+                {"spec": {"drivers": [{"name": "disk"}]},
+                 "status": {"storageHealth": [{"name": "nfs", "healthConditions": [{"status": "StorageDegraded"}]}]}}\
+                """));
 
     assertThat(node.storageHealthOf("disk")).isEqualTo(StorageHealthStatus.ABSENT);
     assertThat(node.storageHealthOf("nfs").state()).isEqualTo(HealthState.UNHEALTHY);

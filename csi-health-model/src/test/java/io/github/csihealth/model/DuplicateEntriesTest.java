@@ -40,9 +40,10 @@ class DuplicateEntriesTest {
   void theConditionsOfBothEntriesOfADriverCount(String first, String second) {
     String node =
         """
-      {'status': {'storageHealth': [
-        {'name': 'disk', 'healthConditions': [{'status': '%s', 'reason': 'R'}]},
-        {'name': 'disk', 'healthConditions': [{'status': '%s', 'reason': 'R'}]}]}}""";
+        {'status': {'storageHealth': [
+          {'name': 'disk', 'healthConditions': [{'status': '%s', 'reason': 'R'}]},
+          {'name': 'disk', 'healthConditions': [{'status': '%s', 'reason': 'R'}]}]}}\
+        """;
 
     assertThat(
             CsiNode.fromTree(tree(node.formatted(first, second)))
@@ -57,11 +58,13 @@ class DuplicateEntriesTest {
     String lost =
         """
         {'name': 'data', 'lastTransitionTime': '2026-01-01T00:00:00Z',
-         'healthConditions': [{'status': 'DataLoss', 'reason': 'DiskFailed'}]}""";
+         'healthConditions': [{'status': 'DataLoss', 'reason': 'DiskFailed'}]}\
+        """;
     String slow =
         """
         {'name': 'data', 'lastTransitionTime': '2025-01-01T00:00:00Z',
-         'healthConditions': [{'status': 'Degraded', 'reason': 'Slow'}]}""";
+         'healthConditions': [{'status': 'Degraded', 'reason': 'Slow'}]}\
+        """;
     for (String entries : List.of(lost + ", " + slow, slow + ", " + lost)) {
       Pod pod = Pod.fromTree(tree("{'status': {'volumeHealth': [%s]}}".formatted(entries)));
 

@@ -36,9 +36,8 @@ final class Faults {
   static Arbitrary<List<VolumeHealthCondition>> ofVolume() {
     Arbitrary<VolumeHealthCondition> conditions =
         Combinators.combine(Arbitraries.of(VolumeHealthStatusType.class), reasons(), messages())
-            .as(
-                (status, reason, message) ->
-                    new VolumeHealthCondition(status, reason, message, /* statusText= */ "Novel"));
+            .as((status, reason, message) ->
+                new VolumeHealthCondition(status, reason, message, /* statusText= */ "Novel"));
     return lists(conditions);
   }
 
@@ -51,16 +50,15 @@ final class Faults {
                 messages(),
                 Arbitraries.of(AccessMode.class).injectNull(0.7),
                 Arbitraries.of(VolumeMode.class).injectNull(0.7))
-            .as(
-                (status, reason, message, accessMode, volumeMode) ->
-                    new StorageHealthCondition(
-                        status,
-                        reason,
-                        message,
-                        accessMode,
-                        volumeMode,
-                        null,
-                        /* statusText= */ "Novel"));
+            .as((status, reason, message, accessMode, volumeMode) ->
+                new StorageHealthCondition(
+                    status,
+                    reason,
+                    message,
+                    accessMode,
+                    volumeMode,
+                    null,
+                    /* statusText= */ "Novel"));
     return lists(conditions);
   }
 

@@ -120,11 +120,13 @@ class HealthPatchTest {
     String before =
         """
         'volumeStatuses': [{'name': 'data', 'hostPhase': 'HostMounted', 'healthStatus': {'future': 1}},
-                           {'name': 'logs'}]""";
+                           {'name': 'logs'}]\
+        """;
     String after =
         """
         'volumeStatuses': [{'name': 'data', 'hostPhase': 'HostMounted', 'healthStatus': {%s}},
-                           {'name': 'logs'}]""";
+                           {'name': 'logs'}]\
+        """;
     assertThat(body(HealthPatch.ofPod(pod(before), "data", SLOW, V1_38)))
         .isEqualTo(listPatch(after, SLOW_FIELDS));
   }
@@ -134,11 +136,13 @@ class HealthPatchTest {
     String before =
         """
         'volumeStatuses': [{'name': 'data', 'hostPhase': 'HostMounted', 'healthStatus': {}},
-                           {'name': 'logs', 'healthStatus': {'future': 1}}]""";
+                           {'name': 'logs', 'healthStatus': {'future': 1}}]\
+        """;
     String after =
         """
         'volumeStatuses': [{'name': 'data', 'hostPhase': 'HostMounted'},
-                           {'name': 'logs', 'healthStatus': {'future': 1}}]""";
+                           {'name': 'logs', 'healthStatus': {'future': 1}}]\
+        """;
     assertThat(body(HealthPatch.ofPod(pod(before), "data", VolumeHealthStatus.ABSENT, V1_38)))
         .isEqualTo(listPatch(after));
   }

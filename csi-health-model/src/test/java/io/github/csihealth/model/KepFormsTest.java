@@ -81,17 +81,16 @@ class KepFormsTest {
     CsiNode node =
         csiNode(
             """
-        {'name': 'd', 'status': 'StorageDegraded', 'reason': 'Slow', 'accessModes': []},
-        {'name': 'other', 'status': 'StorageDegraded', 'reason': 'Other'},
-        {'name': 'd', 'status': 'StorageUnreachable', 'reason': 'Cut', 'volumeMode': 'Block',
-         'accessModes': ['ReadWriteMany', 'ReadOnlyMany'], 'lastTransitionTime': '%s'}"""
+            {'name': 'd', 'status': 'StorageDegraded', 'reason': 'Slow', 'accessModes': []},
+            {'name': 'other', 'status': 'StorageDegraded', 'reason': 'Other'},
+            {'name': 'd', 'status': 'StorageUnreachable', 'reason': 'Cut', 'volumeMode': 'Block',
+             'accessModes': ['ReadWriteMany', 'ReadOnlyMany'], 'lastTransitionTime': '%s'}\
+            """
                 .formatted(TIME));
 
     assertThat(node.storageHealthOf("d").conditions())
-        .map(
-            each ->
-                tuple(
-                    each.reason(), each.accessMode(), each.volumeMode(), each.lastTransitionTime()))
+        .map(each ->
+            tuple(each.reason(), each.accessMode(), each.volumeMode(), each.lastTransitionTime()))
         .containsExactlyInAnyOrder(
             tuple("Slow", null, null, null),
             tuple("Cut", AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK, Instant.parse(TIME)),

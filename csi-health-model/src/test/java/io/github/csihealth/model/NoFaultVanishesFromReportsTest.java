@@ -86,7 +86,8 @@ class NoFaultVanishesFromReportsTest {
 
   private static <C extends HealthCondition<C>> void assertKeptOrNamed(
       List<C> in, HealthReport<C> report) {
-    Faults.assertWorstStay(in.stream().filter(HealthCondition::isKnown).toList(), report.conditions());
+    Faults.assertWorstStay(
+        in.stream().filter(HealthCondition::isKnown).toList(), report.conditions());
     boolean hasNoRoomForMoreProblems = report.problems().size() == MAX_PROBLEMS;
     for (C lost : Faults.lost(in, report.all())) {
       if (lost.isKnown()) {

@@ -20,7 +20,8 @@ class PodHealthAnnotationTest {
   private static final String STORED =
       """
       {"podUid":"a","volumeHealth":[{"name":"data","healthConditions":[{"status":"Degraded",\
-      "reason":"VolumeFull","message":"full"}],"lastTransitionTime":"2026-01-01T00:00:00Z"}]}""";
+      "reason":"VolumeFull","message":"full"}],"lastTransitionTime":"2026-01-01T00:00:00Z"}]}\
+      """;
 
   @Test
   void isReadWithItsSourceAndWrittenBack() throws Exception {

@@ -59,7 +59,8 @@ class PodTest {
     String pod =
         """
         {'spec': {'volumes': [{'name': 'data', 'persistentVolumeClaim': {'claimName': 'data-db-0'}}]},
-         'status': {'volumeHealth': [%s]}}""";
+         'status': {'volumeHealth': [%s]}}\
+        """;
     String lost = "'healthConditions': [{'status': 'DataLoss'}]";
     Pod noEntry = Pod.parse(json(pod.formatted("")));
     Pod failed = Pod.parse(json(pod.formatted("{'name': 'data', " + lost + "}")));
@@ -123,10 +124,11 @@ class PodTest {
     String annotation = embedded("{'podUid': 'u1', 'volumeHealth': %s}".formatted(entries));
     String text =
         """
-      {'metadata': {'uid': 'u1', 'annotations': {'%s': %s}},
-       'spec': {'volumes': [{'name': 'a', 'ephemeral': {}}, {'name': 'b', 'ephemeral': {}},
-         {'name': 'c', 'ephemeral': {}}]},
-       'status': {'volumeHealth': %s}}""";
+        {'metadata': {'uid': 'u1', 'annotations': {'%s': %s}},
+         'spec': {'volumes': [{'name': 'a', 'ephemeral': {}}, {'name': 'b', 'ephemeral': {}},
+           {'name': 'c', 'ephemeral': {}}]},
+         'status': {'volumeHealth': %s}}\
+        """;
     Pod pod = Pod.fromTree(tree(text.formatted(PodHealthAnnotation.NAME, annotation, entries)));
 
     var expected = List.of(HealthState.UNKNOWN, HealthState.UNHEALTHY, HealthState.UNKNOWN);

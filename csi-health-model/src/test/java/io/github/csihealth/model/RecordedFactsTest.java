@@ -24,15 +24,12 @@ class RecordedFactsTest {
         .get("cases")
         .valueStream()
         .filter(test -> test.get("gate").asBoolean())
-        .flatMap(
-            test ->
-                test.get("steps")
-                    .valueStream()
-                    .filter(RecordedFactsTest::isAboutConditions)
-                    .map(
-                        step ->
-                            DynamicTest.dynamicTest(
-                                name(test), () -> assertProblemsOnlyIfRejected(step))));
+        .flatMap(test ->
+            test.get("steps")
+                .valueStream()
+                .filter(RecordedFactsTest::isAboutConditions)
+                .map(step ->
+                    DynamicTest.dynamicTest(name(test), () -> assertProblemsOnlyIfRejected(step))));
   }
 
   private static String name(JsonNode test) {
@@ -81,15 +78,14 @@ class RecordedFactsTest {
         .get("samples")
         .valueStream()
         .filter(sample -> !isWholeStatus(sample))
-        .map(
-            sample ->
-                DynamicTest.dynamicTest(
-                    sample.get("id").asText(),
-                    () ->
-                        assertThat(map(parsedAndWritten(sample)))
-                            .usingRecursiveComparison()
-                            .ignoringCollectionOrder()
-                            .isEqualTo(map(sample.get("json").toString()))));
+        .map(sample ->
+            DynamicTest.dynamicTest(
+                sample.get("id").asText(),
+                () ->
+                    assertThat(map(parsedAndWritten(sample)))
+                        .usingRecursiveComparison()
+                        .ignoringCollectionOrder()
+                        .isEqualTo(map(sample.get("json").toString()))));
   }
 
   /** The model writes only health, and not the whole status of a PVC or CSINode. */

@@ -50,14 +50,13 @@ final class TestJson {
     }
     ObjectNode result =
         target instanceof ObjectNode object ? object : JsonNodeFactory.instance.objectNode();
-    patch.forEachEntry(
-        (field, value) -> {
-          if (value.isNull()) {
-            result.remove(field);
-          } else {
-            result.set(field, merge(result.path(field), value));
-          }
-        });
+    patch.forEachEntry((field, value) -> {
+      if (value.isNull()) {
+        result.remove(field);
+      } else {
+        result.set(field, merge(result.path(field), value));
+      }
+    });
     return result;
   }
 }

@@ -39,16 +39,15 @@ class VolumeHealthReportRepairTest {
     assertThat(conditions).hasSizeLessThanOrEqualTo(16).isSorted();
     assertThat(conditions.stream().map(c -> c.status() + "/" + c.reason())).doesNotHaveDuplicates();
     assertThat(conditions)
-        .allSatisfy(
-            condition -> {
-              assertThat(condition.status()).isNotEqualTo(UNKNOWN);
-              assertThat(condition.reason())
-                  .hasSizeLessThanOrEqualTo(256)
-                  .matches("[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?");
-              byte[] message = condition.message().getBytes(UTF_8);
-              assertThat(message).hasSizeLessThanOrEqualTo(1024);
-              assertThat(new String(message, UTF_8)).isEqualTo(condition.message());
-            });
+        .allSatisfy(condition -> {
+          assertThat(condition.status()).isNotEqualTo(UNKNOWN);
+          assertThat(condition.reason())
+              .hasSizeLessThanOrEqualTo(256)
+              .matches("[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?");
+          byte[] message = condition.message().getBytes(UTF_8);
+          assertThat(message).hasSizeLessThanOrEqualTo(1024);
+          assertThat(new String(message, UTF_8)).isEqualTo(condition.message());
+        });
   }
 
   @Property

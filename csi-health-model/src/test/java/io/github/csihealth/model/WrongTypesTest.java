@@ -25,13 +25,15 @@ class WrongTypesTest {
   private static final String FAULT =
       """
       'healthConditions': [{'status': 'DataLoss', 'reason': 'DiskFailed', 'message': 'm'}],
-      'lastTransitionTime': '2026-01-01T00:00:00Z'""";
+      'lastTransitionTime': '2026-01-01T00:00:00Z'\
+      """;
   private static final String HEALTHY =
       "'healthConditions': [{'status': 'Healthy', 'reason': 'VolumeHealthy'}]";
   private static final String BACKEND_FAULT =
       """
       'healthConditions': [{'status': 'StorageUnreachable', 'reason': 'Down', 'accessMode': 'ReadWriteOnce',
-        'volumeMode': 'Filesystem', 'lastTransitionTime': '2026-01-01T00:00:00Z'}]""";
+        'volumeMode': 'Filesystem', 'lastTransitionTime': '2026-01-01T00:00:00Z'}]\
+      """;
 
   /** An object with a fault, in one of the places where health is stored. */
   record Stored(String place, JsonNode json, Predicate<JsonNode> readsAsHealthy) {
@@ -91,7 +93,8 @@ class WrongTypesTest {
             "pod with both fields",
             """
             {'status': {'volumeHealth': [{'name': 'data', %s}],
-              'volumeStatuses': [{'name': 'data', 'healthStatus': {%s}}]}}"""
+              'volumeStatuses': [{'name': 'data', 'healthStatus': {%s}}]}}\
+            """
                 .formatted(FAULT, HEALTHY)));
     return faults;
   }
@@ -121,7 +124,8 @@ class WrongTypesTest {
             PodStorageHealth.class,
             """
             'podUid': 'u1', 'findings': [{'volume': 'data', 'source': 'NODE', 'severity': 'DataLoss',
-              'condition': {'status': 'DataLoss', 'reason': 'DiskFailed'}}]""",
+              'condition': {'status': 'DataLoss', 'reason': 'DiskFailed'}}]\
+            """,
             PodStorageHealth::isHealthy));
     return faults;
   }
@@ -165,10 +169,9 @@ class WrongTypesTest {
     if (value instanceof ObjectNode object) {
       object
           .fieldNames()
-          .forEachRemaining(
-              name ->
-                  withOneWrongType(object.get(name))
-                      .forEach(part -> copies.add(object.deepCopy().set(name, part))));
+          .forEachRemaining(name ->
+              withOneWrongType(object.get(name))
+                  .forEach(part -> copies.add(object.deepCopy().set(name, part))));
     } else if (value instanceof ArrayNode array) {
       for (int i = 0; i < array.size(); i++) {
         for (JsonNode part : withOneWrongType(array.get(i))) {

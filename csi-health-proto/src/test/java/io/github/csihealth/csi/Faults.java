@@ -54,15 +54,14 @@ public final class Faults {
                 texts(),
                 Arbitraries.of(AccessMode.class).injectNull(0.5),
                 Arbitraries.of(VolumeMode.class).injectNull(0.5))
-            .as(
-                (status, reason, message, accessMode, volumeMode) ->
-                    new StorageHealthCondition(
-                        status,
-                        reason,
-                        message,
-                        accessMode,
-                        volumeMode,
-                        /* lastTransitionTime= */ null));
+            .as((status, reason, message, accessMode, volumeMode) ->
+                new StorageHealthCondition(
+                    status,
+                    reason,
+                    message,
+                    accessMode,
+                    volumeMode,
+                    /* lastTransitionTime= */ null));
     return lists(conditions, maxSize);
   }
 

@@ -114,11 +114,10 @@ class HealthMappingTest {
     String parsed =
         LegacyCondition.read("v1", status)
             .map(HealthMapping::toReport)
-            .map(
-                report ->
-                    report.equals(VolumeHealthReport.HEALTHY)
-                        ? "healthy"
-                        : "abnormal " + report.conditions().get(0).message())
+            .map(report ->
+                report.equals(VolumeHealthReport.HEALTHY)
+                    ? "healthy"
+                    : "abnormal " + report.conditions().get(0).message())
             .orElse("nothing");
     assertThat(parsed).as(content).isEqualTo(expected);
   }

@@ -71,10 +71,9 @@ class HealthPollerCallbacksTest {
   @Test
   void anExceptionFromOnReportLosesNoReport() {
     poller =
-        poller.onReport(
-            (volume, report) -> {
-              throw new IllegalStateException("no room for " + volume);
-            });
+        poller.onReport((volume, report) -> {
+          throw new IllegalStateException("no room for " + volume);
+        });
     assertThat(poller.poll(VOLUMES, NONE_UNHEALTHY)).hasSize(2);
     assertThat(poller.problem())
         .as("both volumes, but only the first exception")
@@ -88,13 +87,12 @@ class HealthPollerCallbacksTest {
     driver.scriptGet("wrong", healthy("another")); // The response names another volume.
     var failed = new ArrayList<String>();
     poller
-        .withSecrets(
-            volume -> {
-              if (volume.equals("no-secret")) {
-                throw new IllegalStateException("the secret is gone");
-              }
-              return Map.of();
-            })
+        .withSecrets(volume -> {
+          if (volume.equals("no-secret")) {
+            throw new IllegalStateException("the secret is gone");
+          }
+          return Map.of();
+        })
         .onFailure(failed::add)
         .poll(List.of("good", "error", "wrong", "no-secret"), NONE_UNHEALTHY);
     assertThat(failed).containsExactlyInAnyOrder("error", "wrong", "no-secret");

@@ -26,10 +26,9 @@ class HealthPollerProblemTest {
   void theProblemIsOneShortLine() {
     driver.offer(GET);
     var volumes = List.of("a".repeat(128), "b".repeat(128), "c".repeat(128));
-    volumes.forEach(
-        id ->
-            driver.scriptGet(
-                id, Status.INTERNAL.withDescription("panic" + "\r\n\tat frame".repeat(500))));
+    volumes.forEach(id ->
+        driver.scriptGet(
+            id, Status.INTERNAL.withDescription("panic" + "\r\n\tat frame".repeat(500))));
     poller.poll(volumes, NONE_UNHEALTHY);
     assertThat(poller.problem().orElseThrow())
         .hasSize(300)

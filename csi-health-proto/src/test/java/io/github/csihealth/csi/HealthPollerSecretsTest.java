@@ -84,10 +84,9 @@ class HealthPollerSecretsTest {
   @Test
   void aFailedLookupOfSecretsHasNoProblemCode() {
     poller =
-        poller.withListSecrets(
-            () -> {
-              throw Status.UNAVAILABLE.asRuntimeException();
-            });
+        poller.withListSecrets(() -> {
+          throw Status.UNAVAILABLE.asRuntimeException();
+        });
     driver.failGetCapabilities(Status.INTERNAL);
     poller.poll(NO_VOLUMES, NONE_UNHEALTHY); // Leaves a code, which the next poll must not keep.
     driver.offer(LIST, GET);
@@ -124,13 +123,12 @@ class HealthPollerSecretsTest {
     driver.offer(GET);
     driver.scriptGet("v1", healthy("v1"));
     poller =
-        poller.withSecrets(
-            volume -> {
-              if (volume.equals("v1")) {
-                return Map.of("key", "secret-of-v1");
-              }
-              throw new IllegalStateException("found only secret-of-v1");
-            });
+        poller.withSecrets(volume -> {
+          if (volume.equals("v1")) {
+            return Map.of("key", "secret-of-v1");
+          }
+          throw new IllegalStateException("found only secret-of-v1");
+        });
     assertThat(poller.poll(List.of("v0", "v1"), NONE_UNHEALTHY)).containsOnlyKeys("v1");
     assertThat(driver.gets).containsExactly("v1");
     assertThat(poller.problem())
@@ -141,10 +139,9 @@ class HealthPollerSecretsTest {
   void aFailedSecretLookupFailsTheList() {
     driver.scriptPages(lastPage(degraded("v1", "A")));
     poller =
-        poller.withListSecrets(
-            () -> {
-              throw new IllegalStateException("the secret is gone");
-            });
+        poller.withListSecrets(() -> {
+          throw new IllegalStateException("the secret is gone");
+        });
     assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY)).isEmpty();
     assertThat(driver.listRequests).isEmpty();
     assertThat(poller.isConfirmed("v1")).isFalse();
@@ -160,14 +157,12 @@ class HealthPollerSecretsTest {
     driver.scriptGet("v2", Status.NOT_FOUND); // The list omits v2, so it gets a call.
     poller =
         poller
-            .withSecrets(
-                volume -> {
-                  throw new IllegalStateException("looked up");
-                })
-            .withListSecrets(
-                () -> {
-                  throw new IllegalStateException("looked up");
-                });
+            .withSecrets(volume -> {
+              throw new IllegalStateException("looked up");
+            })
+            .withListSecrets(() -> {
+              throw new IllegalStateException("looked up");
+            });
     assertThat(poller.poll(List.of("v1", "v2"), NONE_UNHEALTHY)).containsOnlyKeys("v1");
     assertThat(poller.problem()).hasValue("ControllerGetVolume for volume v2: NOT_FOUND");
   }

@@ -93,10 +93,9 @@ class LongestDurationTest {
   @TestFactory
   Stream<DynamicTest> eachMethodHandlesTheLongestDuration() {
     return table().entrySet().stream()
-        .map(
-            row ->
-                dynamicTest(
-                    row.getKey(), () -> assertTimeoutPreemptively(TEN_MINUTES, row.getValue())));
+        .map(row ->
+            dynamicTest(
+                row.getKey(), () -> assertTimeoutPreemptively(TEN_MINUTES, row.getValue())));
   }
 
   private static void assertPolls(Function<Channel, HealthPoller> pollerOn) throws Exception {
@@ -166,12 +165,11 @@ class LongestDurationTest {
     var mayReturn = new CountDownLatch(1);
     var service =
         HealthService.on(Runnable::run, TEN_MINUTES)
-            .volumes(
-                request -> {
-                  called.countDown();
-                  mayReturn.await();
-                  return Optional.of(LOST);
-                });
+            .volumes(request -> {
+              called.countDown();
+              mayReturn.await();
+              return Optional.of(LOST);
+            });
     try (var driver = new Driver(service.addTo(emptyController()))) {
       var response =
           ControllerGrpc.newFutureStub(driver.channel())

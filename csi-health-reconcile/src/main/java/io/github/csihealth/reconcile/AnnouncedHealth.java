@@ -85,13 +85,12 @@ public record AnnouncedHealth(
             event.path("reason").asText(),
             message,
             ObjectFields.annotations(event).path(HealthEvent.KEYS_ANNOTATION).asText())
-        .map(
-            conditions ->
-                new AnnouncedHealth(
-                    subjectOf(event, message),
-                    conditions,
-                    timeOf(event),
-                    firstText(event, "/metadata/resourceVersion")));
+        .map(conditions ->
+            new AnnouncedHealth(
+                subjectOf(event, message),
+                conditions,
+                timeOf(event),
+                firstText(event, "/metadata/resourceVersion")));
   }
 
   /**
@@ -101,9 +100,8 @@ public record AnnouncedHealth(
   public static List<AnnouncedHealth> latest(Collection<AnnouncedHealth> events) {
     requireNonNull(events, "events");
     var latest = new LinkedHashMap<Subject, AnnouncedHealth>();
-    events.forEach(
-        event ->
-            latest.merge(event.subject, event, (one, other) -> one.isBefore(other) ? other : one));
+    events.forEach(event ->
+        latest.merge(event.subject, event, (one, other) -> one.isBefore(other) ? other : one));
     return List.copyOf(latest.values());
   }
 

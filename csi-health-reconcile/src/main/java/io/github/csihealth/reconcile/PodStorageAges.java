@@ -119,12 +119,11 @@ public final class PodStorageAges {
   private static VolumeHealthStatus asHealth(List<Finding> findings) {
     return new VolumeHealthStatus(
         findings.stream()
-            .map(
-                finding ->
-                    new VolumeHealthCondition(
-                        finding.severity(),
-                        finding.condition().reason(),
-                        finding.condition().message()))
+            .map(finding ->
+                new VolumeHealthCondition(
+                    finding.severity(),
+                    finding.condition().reason(),
+                    finding.condition().message()))
             .toList(),
         findings.get(0).since());
   }

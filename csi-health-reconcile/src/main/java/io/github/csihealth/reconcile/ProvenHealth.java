@@ -140,31 +140,28 @@ public final class ProvenHealth {
     absences.clear(); // Only consecutive complete lists prove a recovery, so the count restarts.
     Set<String> unhealthySet = new HashSet<>(unhealthy);
     var merged = new HashMap<>(reports);
-    part.forEach(
-        (volume, report) -> {
-          if (report.conditions().isEmpty()) {
-            return;
-          }
-          // A known report replaces the stored conditions, and this entry may have only some of
-          // them. Unless an earlier report has the others, the result must be partly unknown.
-          boolean mayLackStoredConditions =
-              unhealthySet.contains(volume) && !hasKnownReport(volume);
-          VolumeHealthReport addition = mayLackStoredConditions ? partlyUnknown(report) : report;
-          merged.merge(volume, addition, VolumeHealthReport::plus);
-        });
+    part.forEach((volume, report) -> {
+      if (report.conditions().isEmpty()) {
+        return;
+      }
+      // A known report replaces the stored conditions, and this entry may have only some of
+      // them. Unless an earlier report has the others, the result must be partly unknown.
+      boolean mayLackStoredConditions = unhealthySet.contains(volume) && !hasKnownReport(volume);
+      VolumeHealthReport addition = mayLackStoredConditions ? partlyUnknown(report) : report;
+      merged.merge(volume, addition, VolumeHealthReport::plus);
+    });
     // Limit memory while lists keep failing. A report is still needed if its volume is bound, has
     // stored conditions, is in this partial list, or had a report after the last complete list.
     merged
         .keySet()
-        .removeIf(
-            volume -> {
-              boolean isStillNeeded =
-                  volumes.contains(volume)
-                      || unhealthySet.contains(volume)
-                      || part.containsKey(volume)
-                      || volumesOfLastCompletePoll.contains(volume);
-              return !isStillNeeded;
-            });
+        .removeIf(volume -> {
+          boolean isStillNeeded =
+              volumes.contains(volume)
+                  || unhealthySet.contains(volume)
+                  || part.containsKey(volume)
+                  || volumesOfLastCompletePoll.contains(volume);
+          return !isStillNeeded;
+        });
     responses.forEach((volume, response) -> merged.put(volume, response.after(part.get(volume))));
     setReports(merged);
     return reports;

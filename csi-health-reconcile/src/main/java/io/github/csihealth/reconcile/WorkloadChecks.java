@@ -99,12 +99,11 @@ final class WorkloadChecks {
     return workload.otherReplicas().stream()
         .filter(Predicate.not(WorkloadPod::isReady))
         .findFirst()
-        .map(
-            pod ->
-                Decisions.of(
-                    Reason.REPLICA_UNAVAILABLE,
-                    "Replica %s is not Ready. Waiting until it is, or a new pod has taken its place"
-                        .formatted(pod.name())));
+        .map(pod ->
+            Decisions.of(
+                Reason.REPLICA_UNAVAILABLE,
+                "Replica %s is not Ready. Waiting until it is, or a new pod has taken its place"
+                    .formatted(pod.name())));
   }
 
   /** Returns the other replicas of the running workload, and the state of their storage. */

@@ -48,9 +48,8 @@ final class Faults {
                 Arbitraries.of(StorageHealthStatusType.class),
                 Arbitraries.of(AccessMode.class).injectNull(0.5),
                 Arbitraries.of(VolumeMode.class).injectNull(0.5))
-            .as(
-                (status, accessMode, volumeMode) ->
-                    new StorageHealthCondition(status, "", "", accessMode, volumeMode, null));
+            .as((status, accessMode, volumeMode) ->
+                new StorageHealthCondition(status, "", "", accessMode, volumeMode, null));
     return twoLists(conditions);
   }
 
@@ -63,9 +62,8 @@ final class Faults {
         .ofMaxSize(2 * LIMIT)
         .withSizeDistribution(RandomDistribution.uniform())
         .map(Faults::labeled)
-        .map(
-            all ->
-                new Two<>(all.subList(0, all.size() / 2), all.subList(all.size() / 2, all.size())))
+        .map(all ->
+            new Two<>(all.subList(0, all.size() / 2), all.subList(all.size() / 2, all.size())))
         .withoutEdgeCases();
   }
 

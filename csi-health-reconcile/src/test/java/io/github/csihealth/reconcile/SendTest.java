@@ -75,10 +75,9 @@ class SendTest {
     Plan next =
         fixture
             .planAt(0, degraded("Slow"))
-            .sendInline(
-                patch -> {
-                  throw new IOException("reset");
-                });
+            .sendInline(patch -> {
+              throw new IOException("reset");
+            });
     assertThat(next.problem().orElseThrow()).endsWith("java.io.IOException: reset");
     assertThat(next.lookAgain()).as("the first backoff").hasValue(Duration.ofSeconds(1));
     // A null response is reported like an exception.
@@ -96,10 +95,9 @@ class SendTest {
     Plan next =
         fixture
             .planAt(0, degraded("Slow"))
-            .sendInline(
-                patch -> {
-                  throw new InterruptedException();
-                });
+            .sendInline(patch -> {
+              throw new InterruptedException();
+            });
     assertThat(Thread.interrupted()).isTrue();
     assertThat(next.reason()).isEqualTo(Reason.UNAVAILABLE);
   }

@@ -42,11 +42,10 @@ class AwaitTerminationTest {
   void theFailureIsLoggedBeforeAwaitTerminationThrows() throws Exception {
     try (HealthMonitor monitor = startFailingMonitorWithAHungLogger(NEVER)) {
       var isLoggedByThen =
-          new FutureTask<>(
-              () -> {
-                assertThatThrownBy(monitor::awaitTermination).isInstanceOf(MonitorException.class);
-                return faults.log().has("the health monitor has stopped");
-              });
+          new FutureTask<>(() -> {
+            assertThatThrownBy(monitor::awaitTermination).isInstanceOf(MonitorException.class);
+            return faults.log().has("the health monitor has stopped");
+          });
       faults.awaitHit();
       var waiter = new Thread(isLoggedByThen);
       waiter.start();

@@ -120,10 +120,9 @@ class EndOfTermTest {
   @Test
   void anExceptionAtTheStartOfATermStopsTheMonitor() {
     var bug = new IllegalStateException("in the user's options");
-    fixture.setPollerOptions(
-        poller -> {
-          throw bug;
-        });
+    fixture.setPollerOptions(poller -> {
+      throw bug;
+    });
 
     fixture.startWithoutWaiting();
 

@@ -27,11 +27,10 @@ class Http2WarningTest {
 
   @BeforeEach
   void captureLog() {
-    logger.setFilter(
-        line -> {
-          lines.add(line.getLevel() + " " + line.getMessage());
-          return false;
-        });
+    logger.setFilter(line -> {
+      lines.add(line.getLevel() + " " + line.getMessage());
+      return false;
+    });
   }
 
   @AfterEach

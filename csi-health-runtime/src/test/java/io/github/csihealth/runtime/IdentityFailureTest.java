@@ -190,9 +190,8 @@ class IdentityFailureTest {
     Runnable outage =
         () ->
             List.of(first, second)
-                .forEach(
-                    each ->
-                        each.failIdentity(Status.Code.INTERNAL).failHealth(Status.Code.INTERNAL));
+                .forEach(each ->
+                    each.failIdentity(Status.Code.INTERNAL).failHealth(Status.Code.INTERNAL));
     if (failsAtStart) {
       outage.run();
     }

@@ -121,11 +121,10 @@ class InformerRetryTest {
     server.failNext(1, LIST_VOLUMES, Fault.status(429, "Busy").withRetryAfter(seconds));
     Informer volumes = fixture.builder(ApiPaths.VOLUMES).build();
     var list =
-        new FutureTask<Void>(
-            () -> {
-              volumes.list();
-              return null;
-            });
+        new FutureTask<Void>(() -> {
+          volumes.list();
+          return null;
+        });
     new Thread(list).start();
 
     eventually("the response is read", () -> list.isDone() || !log.lines().isEmpty());

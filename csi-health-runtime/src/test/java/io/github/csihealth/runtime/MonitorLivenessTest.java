@@ -100,11 +100,10 @@ class MonitorLivenessTest {
 
   private HealthMonitor.Builder faultyMonitor(KubernetesApi api) {
     return HealthMonitor.builder(faults.client(api), DRIVER)
-        .source(
-            handles -> {
-              faults.reach(Callback.SOURCE);
-              return degraded(handles);
-            })
+        .source(handles -> {
+          faults.reach(Callback.SOURCE);
+          return degraded(handles);
+        })
         .interval(Duration.ofMillis(20))
         .leaderElection(LONG_LEASE)
         .stallTimeout(NEVER)
@@ -384,10 +383,9 @@ class MonitorLivenessTest {
   void aCrashedThreadStopsTheMonitorAndFreesItsLease(boolean failsInOnFailure, String logLine) {
     HealthMonitor.Builder builder = faultyMonitor();
     if (failsInOnFailure) {
-      builder.onFailure(
-          error -> {
-            throw new AssertionError("in onFailure");
-          });
+      builder.onFailure(error -> {
+        throw new AssertionError("in onFailure");
+      });
     }
     HealthMonitor leader = startLeader(builder);
     HealthMonitor standby = startStandby();

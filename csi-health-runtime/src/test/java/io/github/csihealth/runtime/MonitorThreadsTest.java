@@ -37,11 +37,10 @@ class MonitorThreadsTest {
   private HealthMonitor start() {
     return HealthMonitor.builder(
             StreamInterceptor.pinged(Clients.plain(server.url())), "csi.vendor.com")
-        .source(
-            () -> {
-              Thread.sleep(NEVER.toMillis());
-              return Map.of();
-            })
+        .source(() -> {
+          Thread.sleep(NEVER.toMillis());
+          return Map.of();
+        })
         .timeout(NEVER)
         .stallTimeout(NEVER)
         .leaderElection(

@@ -29,15 +29,14 @@ class OkHttpTest {
     OkHttpClient client =
         new OkHttpClient.Builder()
             .pingInterval(Duration.ofSeconds(pingSeconds))
-            .addInterceptor(
-                chain ->
-                    new Response.Builder()
-                        .request(chain.request())
-                        .protocol(protocol)
-                        .code(200)
-                        .message("OK")
-                        .body(ResponseBody.create("", null))
-                        .build())
+            .addInterceptor(chain ->
+                new Response.Builder()
+                    .request(chain.request())
+                    .protocol(protocol)
+                    .code(200)
+                    .message("OK")
+                    .body(ResponseBody.create("", null))
+                    .build())
             .build();
 
     var response = OkHttp.api(client, "http://127.0.0.1", NEVER, NEVER).stream("/");

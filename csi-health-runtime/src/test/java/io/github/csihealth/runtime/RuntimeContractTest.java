@@ -34,11 +34,10 @@ class RuntimeContractTest {
               .logger(new RecordingLogger());
       addSource(builder, env);
       HealthMonitor monitor = builder.start();
-      return ControllerUnderTest.running(
-          () -> {
-            monitor.close();
-            client.close();
-          });
+      return ControllerUnderTest.running(() -> {
+        monitor.close();
+        client.close();
+      });
     }
 
     @Override

@@ -97,14 +97,13 @@ class WatchAbortTest {
 
   private Informer informerWith(StreamInterceptor.Streams openWatch) {
     KubernetesApi api =
-        StreamInterceptor.withoutServer(
-            path -> {
-              if (isWatch(path)) {
-                return openWatch.open(path);
-              }
-              lists.incrementAndGet();
-              return response(200, EMPTY_LIST);
-            });
+        StreamInterceptor.withoutServer(path -> {
+          if (isWatch(path)) {
+            return openWatch.open(path);
+          }
+          lists.incrementAndGet();
+          return response(200, EMPTY_LIST);
+        });
     return Informer.builder(api, ApiPaths.CLAIMS)
         .supervisor(new Supervisor(log, NEVER))
         .timing(/* firstRetry= */ Duration.ofMillis(1), /* idleLimit= */ NEVER)

@@ -173,14 +173,14 @@ class WatcherConditionTest {
       String migratedTo, String driver) {
     server.create(
         """
-      {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "shop", "name": "old"},
-       "spec": {"volumeName": "gp2"}, "status": {"phase": "Bound"}}
-      """);
+        {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "shop", "name": "old"},
+         "spec": {"volumeName": "gp2"}, "status": {"phase": "Bound"}}
+        """);
     server.create(
         """
-      {"kind": "PersistentVolume", "metadata": {"name": "gp2", "annotations": {"pv.kubernetes.io/migrated-to": "%s"}},
-       "spec": {"awsElasticBlockStore": {"volumeID": "1"}, "claimRef": {"namespace": "shop", "name": "old", "uid": "%s"}}, "status": {"phase": "Bound"}}
-      """
+        {"kind": "PersistentVolume", "metadata": {"name": "gp2", "annotations": {"pv.kubernetes.io/migrated-to": "%s"}},
+         "spec": {"awsElasticBlockStore": {"volumeID": "1"}, "claimRef": {"namespace": "shop", "name": "old", "uid": "%s"}}, "status": {"phase": "Bound"}}
+        """
             .formatted(migratedTo, server.claim("shop", "old").uid()));
     server.runPod("shop", "old", "old-node", "old");
     server.patch("pods", "shop", "old", "{\"metadata\": {\"labels\": {\"app\": \"db\"}}}");

@@ -129,10 +129,9 @@ final class WatcherFixture implements AutoCloseable {
   void addPod(String name, String app, List<String> claims) {
     List<String> volumes =
         IntStream.range(0, claims.size())
-            .mapToObj(
-                i ->
-                    "{\"name\": \"v%s\", \"persistentVolumeClaim\": {\"claimName\": \"%s\"}}"
-                        .formatted(i, claims.get(i)))
+            .mapToObj(i ->
+                "{\"name\": \"v%s\", \"persistentVolumeClaim\": {\"claimName\": \"%s\"}}"
+                    .formatted(i, claims.get(i)))
             .toList();
     server.create(
         """
@@ -150,7 +149,8 @@ final class WatcherFixture implements AutoCloseable {
         "shop",
         pod,
         """
-        {"status": {"phase": "%s", "conditions": [{"type": "Ready", "status": "True"}]}}"""
+        {"status": {"phase": "%s", "conditions": [{"type": "Ready", "status": "True"}]}}\
+        """
             .formatted(phase));
   }
 

@@ -69,11 +69,10 @@ class WatcherListenersTest {
     var listenerThread = new CompletableFuture<Thread>();
     var lateCalls = new AtomicInteger();
     HealthWatcher watcher = fixture.startWatcher(fixture.builder());
-    watcher.onChange(
-        pod -> {
-          watcher.close();
-          listenerThread.complete(Thread.currentThread());
-        });
+    watcher.onChange(pod -> {
+      watcher.close();
+      listenerThread.complete(Thread.currentThread());
+    });
     watcher.onChange(pod -> lateCalls.incrementAndGet());
 
     server.runPod("shop", "db", "node", "data");

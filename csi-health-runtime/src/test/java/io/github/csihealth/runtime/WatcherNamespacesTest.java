@@ -116,7 +116,8 @@ class WatcherNamespacesTest {
         "shop",
         "data-db-0",
         """
-        {"metadata": {"annotations": {"volume.kubernetes.io/storage-provisioner": "disk.example.com"}}}""");
+        {"metadata": {"annotations": {"volume.kubernetes.io/storage-provisioner": "disk.example.com"}}}\
+        """);
     // The changed PVC has an unknown finding until the heartbeat covers it. Passing time lets the
     // monitor renew that.
     eventually(

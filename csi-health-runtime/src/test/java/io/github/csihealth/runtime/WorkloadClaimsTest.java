@@ -64,13 +64,12 @@ class WorkloadClaimsTest {
     fixture.awaitCondition("True/Healthy");
     var owners = new CopyOnWriteArrayList<PodOwner>();
     HealthWatcher watcher = fixture.watcher();
-    watcher.onOwnerChange(
-        owner -> {
-          // Count a callback only if it can already see the fault.
-          if (watcher.ofPods("shop", "app=db").pods().containsKey("pvc/data-db-1")) {
-            owners.add(owner);
-          }
-        });
+    watcher.onOwnerChange(owner -> {
+      // Count a callback only if it can already see the fault.
+      if (watcher.ofPods("shop", "app=db").pods().containsKey("pvc/data-db-1")) {
+        owners.add(owner);
+      }
+    });
 
     cluster.monitor().report("shop", "data-db-1", DATA_LOSS, "Corrupt");
     assertThat(fixture.awaitCondition("False/Corrupt").message())

@@ -58,11 +58,10 @@ class NodeHealthPollerTest {
         .map(request -> request.getVolumePublishPath())
         .containsExactlyInAnyOrder("/a", "/b", "/c");
     assertThat(recordedCalls(driver))
-        .allSatisfy(
-            call -> {
-              assertThat(call.timeLeft()).as(call.method()).isPresent();
-              assertThat(call.authority()).isEqualTo("localhost");
-            });
+        .allSatisfy(call -> {
+          assertThat(call.timeLeft()).as(call.method()).isPresent();
+          assertThat(call.authority()).isEqualTo("localhost");
+        });
   }
 
   @Test
@@ -201,10 +200,9 @@ class NodeHealthPollerTest {
   void aFailedStorageCallHidesNoVolume() {
     driver.failNext(NODE_GET_STORAGE_HEALTH, Status.INTERNAL);
     var withoutSecrets =
-        poller.withSecrets(
-            () -> {
-              throw new IllegalStateException("no Secret");
-            });
+        poller.withSecrets(() -> {
+          throw new IllegalStateException("no Secret");
+        });
     for (Result result : List.of(poller.poll(ALL), withoutSecrets.poll(ALL))) {
       assertThat(result.volumes()).containsOnlyKeys(ALL);
       assertThat(result.storage()).isEmpty();

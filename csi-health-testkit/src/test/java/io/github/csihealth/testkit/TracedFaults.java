@@ -57,13 +57,10 @@ public final class TracedFaults {
     List<VolumeHealthEntry> entries = health.getHealthStatusesList();
     var keys = entries.stream().map(entry -> entry.toBuilder().clearMessage().build()).toList();
     return entries.stream()
-        .map(
-            entry -> {
-              int firstDuplicate = keys.indexOf(entry.toBuilder().clearMessage().build());
-              return entry.toBuilder()
-                  .setMessage(message(firstDuplicate, entry.getMessage()))
-                  .build();
-            })
+        .map(entry -> {
+          int firstDuplicate = keys.indexOf(entry.toBuilder().clearMessage().build());
+          return entry.toBuilder().setMessage(message(firstDuplicate, entry.getMessage())).build();
+        })
         .toList();
   }
 
@@ -71,13 +68,10 @@ public final class TracedFaults {
     List<StorageBackendHealth> entries = response.getBackendHealthList();
     var keys = entries.stream().map(entry -> entry.toBuilder().clearMessage().build()).toList();
     return entries.stream()
-        .map(
-            entry -> {
-              int firstDuplicate = keys.indexOf(entry.toBuilder().clearMessage().build());
-              return entry.toBuilder()
-                  .setMessage(message(firstDuplicate, entry.getMessage()))
-                  .build();
-            })
+        .map(entry -> {
+          int firstDuplicate = keys.indexOf(entry.toBuilder().clearMessage().build());
+          return entry.toBuilder().setMessage(message(firstDuplicate, entry.getMessage())).build();
+        })
         .toList();
   }
 

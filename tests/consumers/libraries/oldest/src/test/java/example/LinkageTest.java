@@ -90,11 +90,10 @@ class LinkageTest {
       // The JVM also matches the return type.
       return Stream.concat(
               call.getOwner().getAllMethods().stream(), call.getOwner().getConstructors().stream())
-          .anyMatch(
-              member ->
-                  member.getName().equals(call.getName())
-                      && member.getRawParameterTypes().equals(call.getRawParameterTypes())
-                      && member.getRawReturnType().equals(call.getRawReturnType()));
+          .anyMatch(member ->
+              member.getName().equals(call.getName())
+                  && member.getRawParameterTypes().equals(call.getRawParameterTypes())
+                  && member.getRawReturnType().equals(call.getRawReturnType()));
     }
     return target.resolveMember().isPresent();
   }

@@ -105,7 +105,8 @@ class OldJacksonTest {
            "spec": {"replicas": 2, "selector": {"matchLabels": {"app": "db"}},
              "template": {"metadata": {"labels": {"app": "db"}}, "spec": {"containers": [{"name": "db", "image": "db"}]}},
              "volumeClaimTemplates": [{"metadata": {"name": "data"},
-               "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}]}}""");
+               "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}]}}\
+          """);
       // Each sync runs each controller once, and a pod needs several of them in turn.
       cluster.sync().sync().sync();
       Claim old = server.claim("shop", "data-db-0");

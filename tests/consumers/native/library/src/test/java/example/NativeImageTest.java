@@ -121,7 +121,8 @@ class NativeImageTest {
           """
           java -jar "$CSI_HEALTH_SDK/examples/driver-conformance/target/driver-conformance.jar" \
           --endpoint "$PWD/csi.sock" --volume-id disk-1 --volume-id disk-2 --volume-id disk-3 \
-          --inject 'sh faults.sh' --inject-outages --fail-on-warnings""";
+          --inject 'sh faults.sh' --inject-outages --fail-on-warnings\
+          """;
       assertThat(run(conformance)).contains("The driver conforms");
     } finally {
       driver.destroy();

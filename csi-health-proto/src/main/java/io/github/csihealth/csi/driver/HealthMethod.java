@@ -35,13 +35,12 @@ record HealthMethod(ServerMethodDefinition<?, ?> definition, int capability) {
       int capability,
       Function<ReqT, CompletableFuture<RespT>> respond) {
     var handler =
-        ServerCalls.<ReqT, RespT>asyncUnaryCall(
-            (request, observer) -> {
-              var unused =
-                  CompletableFuture.completedFuture(request)
-                      .thenCompose(respond)
-                      .whenComplete((response, error) -> reply(observer, response, error));
-            });
+        ServerCalls.<ReqT, RespT>asyncUnaryCall((request, observer) -> {
+          var unused =
+              CompletableFuture.completedFuture(request)
+                  .thenCompose(respond)
+                  .whenComplete((response, error) -> reply(observer, response, error));
+        });
     return new HealthMethod(ServerMethodDefinition.create(method, handler), capability);
   }
 

@@ -109,12 +109,11 @@ final class LegacyConditionRewriter {
     List<CompletableFuture<ListVolumesResponse.Entry>> entries =
         response.getEntriesList().stream().map(entry -> addToEntry(entry, healthById)).toList();
     return CompletableFuture.allOf(entries.toArray(CompletableFuture[]::new))
-        .thenApply(
-            allDone ->
-                response.toBuilder()
-                    .clearEntries()
-                    .addAllEntries(Lists.transform(entries, CompletableFuture::join))
-                    .build());
+        .thenApply(allDone ->
+            response.toBuilder()
+                .clearEntries()
+                .addAllEntries(Lists.transform(entries, CompletableFuture::join))
+                .build());
   }
 
   private CompletableFuture<ListVolumesResponse.Entry> addToEntry(

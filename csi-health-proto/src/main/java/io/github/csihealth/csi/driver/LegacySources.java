@@ -73,10 +73,9 @@ record LegacySources(
     }
     var unhealthy = list.startOrReuse(startingToken);
     return volumeId ->
-        unhealthy.thenApply(
-            reports ->
-                HealthMapping.toMessage(
-                    volumeId, reports.getOrDefault(volumeId, VolumeHealthReport.HEALTHY)));
+        unhealthy.thenApply(reports ->
+            HealthMapping.toMessage(
+                volumeId, reports.getOrDefault(volumeId, VolumeHealthReport.HEALTHY)));
   }
 
   /** Calls a source for one volume. It passes no secrets, because the legacy RPCs have none. */

@@ -31,14 +31,13 @@ final class ResponseRewriter {
           ServerMethodDefinition<DriverReqT, DriverRespT> driverMethod,
           MethodDescriptor<SdkReqT, SdkRespT> sdkMethod,
           BiFunction<SdkReqT, SdkRespT, CompletableFuture<SdkRespT>> change) {
-    return driverMethod.withServerCallHandler(
-        (call, headers) -> {
-          var rewritingCall =
-              new RewritingCall<>(call, driverMethod.getMethodDescriptor(), sdkMethod, change);
-          ServerCall.Listener<DriverReqT> listener =
-              driverMethod.getServerCallHandler().startCall(rewritingCall, headers);
-          return new RequestListener<>(listener, rewritingCall::recordRequest);
-        });
+    return driverMethod.withServerCallHandler((call, headers) -> {
+      var rewritingCall =
+          new RewritingCall<>(call, driverMethod.getMethodDescriptor(), sdkMethod, change);
+      ServerCall.Listener<DriverReqT> listener =
+          driverMethod.getServerCallHandler().startCall(rewritingCall, headers);
+      return new RequestListener<>(listener, rewritingCall::recordRequest);
+    });
   }
 
   /** Passes the request to a consumer before the driver's own listener receives it. */
@@ -108,10 +107,8 @@ final class ResponseRewriter {
       sent =
           CompletableFuture.completedFuture(response)
               .thenComposeAsync(original -> change.apply(request, original), inRpcContext)
-              .thenAccept(
-                  changed ->
-                      super.sendMessage(
-                          driverMethod.parseResponse(sdkMethod.streamResponse(changed))));
+              .thenAccept(changed ->
+                  super.sendMessage(driverMethod.parseResponse(sdkMethod.streamResponse(changed))));
     }
 
     /**
@@ -121,9 +118,8 @@ final class ResponseRewriter {
     @Override
     public void close(Status status, Metadata trailers) {
       var unused =
-          sent.whenComplete(
-              (nothing, error) ->
-                  super.close(error == null ? status : Causes.statusOf(error), trailers));
+          sent.whenComplete((nothing, error) ->
+              super.close(error == null ? status : Causes.statusOf(error), trailers));
     }
   }
 }

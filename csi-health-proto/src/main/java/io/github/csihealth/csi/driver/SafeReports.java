@@ -96,14 +96,13 @@ final class SafeReports {
   ImmutableMap<String, VolumeHealthReport> sanitizeAndDropHealthy(
       Map<String, VolumeHealthReport> volumes) {
     var unhealthy = ImmutableMap.<String, VolumeHealthReport>builder();
-    volumes.forEach(
-        (volumeId, report) -> {
-          requireNonNull(report, () -> NULL_REPORT.formatted(volumeId));
-          VolumeHealthReport safe = sanitizeVolume(volumeId, report);
-          if (!safe.equals(VolumeHealthReport.HEALTHY)) {
-            unhealthy.put(volumeId, safe);
-          }
-        });
+    volumes.forEach((volumeId, report) -> {
+      requireNonNull(report, () -> NULL_REPORT.formatted(volumeId));
+      VolumeHealthReport safe = sanitizeVolume(volumeId, report);
+      if (!safe.equals(VolumeHealthReport.HEALTHY)) {
+        unhealthy.put(volumeId, safe);
+      }
+    });
     return unhealthy.build();
   }
 
@@ -222,11 +221,10 @@ final class SafeReports {
     }
     boolean problemsHaveSecret = problems.stream().anyMatch(this::hasSecret);
     return conditions.stream()
-        .map(
-            condition ->
-                condition.with(
-                    redactReason(condition.reason(), problemsHaveSecret),
-                    redactor.apply(condition.message())))
+        .map(condition ->
+            condition.with(
+                redactReason(condition.reason(), problemsHaveSecret),
+                redactor.apply(condition.message())))
         .toList();
   }
 

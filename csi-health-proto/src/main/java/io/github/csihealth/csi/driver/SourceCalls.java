@@ -63,14 +63,13 @@ final class SourceCalls<T> {
   CompletableFuture<T> call(HealthRequest request) {
     return calls
         .call(request, timeout)
-        .handle(
-            (health, error) -> {
-              if (error != null) {
-                throw logAndConvert(error, request);
-              }
-              log.clear(request.volumeId());
-              return health;
-            });
+        .handle((health, error) -> {
+          if (error != null) {
+            throw logAndConvert(error, request);
+          }
+          log.clear(request.volumeId());
+          return health;
+        });
   }
 
   /**

@@ -55,16 +55,15 @@ final class VolumeTokens {
       throw ListPages.invalidToken();
     }
     var remaining = new ArrayList<Volume>();
-    reports.forEach(
-        (volumeId, report) -> {
-          if (report.equals(VolumeHealthReport.HEALTHY)) {
-            return;
-          }
-          String token = of(volumeId);
-          if (token.compareTo(start) >= 0) {
-            remaining.add(new Volume(token, volumeId, report));
-          }
-        });
+    reports.forEach((volumeId, report) -> {
+      if (report.equals(VolumeHealthReport.HEALTHY)) {
+        return;
+      }
+      String token = of(volumeId);
+      if (token.compareTo(start) >= 0) {
+        remaining.add(new Volume(token, volumeId, report));
+      }
+    });
     return BY_TOKEN.leastOf(remaining, limit).stream()
         .map(volume -> Map.entry(volume.id(), volume.report()))
         .toList();

@@ -121,15 +121,14 @@ final class DeviceCheck {
       return completedFuture(ofReader);
     }
     return checkForProgress(watched)
-        .thenApply(
-            hasProgressed -> {
-              if (hasProgressed) {
-                // The device works, and the read only waits in its queue behind other requests.
-                // So no fault is added. asStuck only notes that the read has not returned.
-                return Finding.ofDevice(device, device.report()).asStuck();
-              }
-              return findingOfHang(device, ofReader);
-            });
+        .thenApply(hasProgressed -> {
+          if (hasProgressed) {
+            // The device works, and the read only waits in its queue behind other requests.
+            // So no fault is added. asStuck only notes that the read has not returned.
+            return Finding.ofDevice(device, device.report()).asStuck();
+          }
+          return findingOfHang(device, ofReader);
+        });
   }
 
   /**
@@ -181,10 +180,9 @@ final class DeviceCheck {
     }
     return watch
         .sampleAgain()
-        .thenApply(
-            sample -> {
-              Activity after = sample.activity();
-              return after != null && after.hasProgressedSince(before);
-            });
+        .thenApply(sample -> {
+          Activity after = sample.activity();
+          return after != null && after.hasProgressedSince(before);
+        });
   }
 }

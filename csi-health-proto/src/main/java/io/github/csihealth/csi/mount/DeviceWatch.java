@@ -100,11 +100,10 @@ final class DeviceWatch {
     DeviceSample beforeThisCheck = history.lastSample();
     history.recordCheck(options.time().read());
     return sample(stack)
-        .thenCompose(
-            first -> {
-              long startNanos = options.time().read();
-              return finishOrSampleAgain(beforeThisCheck, first, FIRST_PAUSE, startNanos);
-            });
+        .thenCompose(first -> {
+          long startNanos = options.time().read();
+          return finishOrSampleAgain(beforeThisCheck, first, FIRST_PAUSE, startNanos);
+        });
   }
 
   /**
@@ -184,11 +183,10 @@ final class DeviceWatch {
 
   private CompletableFuture<?> takeBackgroundSample() {
     return sampleAgain()
-        .thenRun(
-            () -> {
-              history.endBackgroundSample();
-              sampleInBackgroundWhileQueuing();
-            });
+        .thenRun(() -> {
+          history.endBackgroundSample();
+          sampleInBackgroundWhileQueuing();
+        });
   }
 
   /** Takes a sample with a new stack, so that no device state comes from a cache. */

@@ -81,16 +81,15 @@ final class HistoryStore {
 
   /** Drops the histories whose last mount is no longer in the table. */
   void dropUnmounted(MountTable table) {
-    byPlace.forEach(
-        (place, histories) -> {
-          Collection<Mount> mounts = histories.mountsById().values();
-          boolean hasLostAMount = mounts.removeIf(mount -> !table.stillHas(mount));
-          // Emptiness alone is not enough: a new entry is empty too, until getOrCreate on another
-          // thread adds its first mount.
-          if (hasLostAMount && mounts.isEmpty()) {
-            byPlace.remove(place);
-          }
-        });
+    byPlace.forEach((place, histories) -> {
+      Collection<Mount> mounts = histories.mountsById().values();
+      boolean hasLostAMount = mounts.removeIf(mount -> !table.stillHas(mount));
+      // Emptiness alone is not enough: a new entry is empty too, until getOrCreate on another
+      // thread adds its first mount.
+      if (hasLostAMount && mounts.isEmpty()) {
+        byPlace.remove(place);
+      }
+    });
   }
 
   /** Returns the report that was last remembered for a path, unless it was forgotten or evicted. */

@@ -53,11 +53,10 @@ final class PathCheck {
     CheckTarget target = histories.getOrCreateTarget(path, mount, isDeviceFile);
     return round
         .startOnce(new DirectoryKey(target.place()), () -> checkReadability(target, round))
-        .thenCompose(
-            shared ->
-                needsOwnCheck(mount, shared)
-                    ? checkReadability(target, round)
-                    : completedFuture(shared))
+        .thenCompose(shared ->
+            needsOwnCheck(mount, shared)
+                ? checkReadability(target, round)
+                : completedFuture(shared))
         .thenCompose(found -> writability.check(target, access, found, round));
   }
 
@@ -121,13 +120,12 @@ final class PathCheck {
       return completedFuture(ofDevice);
     }
     return checkMount(target, ofDevice.device(), round)
-        .thenApply(
-            found -> {
-              // The path may be a bind mount of a device file that is stored on this file system.
-              // Then its own device matters, and not the one under the file system.
-              boolean isRawBlockVolume = found.device() != null;
-              return isRawBlockVolume ? found : found.onTopOf(ofDevice);
-            });
+        .thenApply(found -> {
+          // The path may be a bind mount of a device file that is stored on this file system.
+          // Then its own device matters, and not the one under the file system.
+          boolean isRawBlockVolume = found.device() != null;
+          return isRawBlockVolume ? found : found.onTopOf(ofDevice);
+        });
   }
 
   /**

@@ -61,14 +61,13 @@ final class Round {
     var unused =
         check
             .get()
-            .whenComplete(
-                (finding, error) -> {
-                  if (error == null) {
-                    result.complete(finding);
-                  } else {
-                    result.completeExceptionally(error);
-                  }
-                });
+            .whenComplete((finding, error) -> {
+              if (error == null) {
+                result.complete(finding);
+              } else {
+                result.completeExceptionally(error);
+              }
+            });
     return result;
   }
 }

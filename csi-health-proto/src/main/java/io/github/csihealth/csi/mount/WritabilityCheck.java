@@ -45,11 +45,10 @@ final class WritabilityCheck {
     var key = new WriteProbeKey(target.place(), access);
     return round
         .startOnce(key, () -> startProbe(target, access, round))
-        .thenApply(
-            ofProbe -> {
-              Finding combined = ofReads.plusMountReport(ofProbe.report());
-              return ofProbe.isStuck() ? combined.asStuck() : combined;
-            });
+        .thenApply(ofProbe -> {
+          Finding combined = ofReads.plusMountReport(ofProbe.report());
+          return ofProbe.isStuck() ? combined.asStuck() : combined;
+        });
   }
 
   private static boolean shouldBeWritable(

@@ -147,12 +147,9 @@ class DriverSecretsTest {
   void aSecretThatIsAnOrdinaryWordIsRedactedOnlyAsAWholeWord() {
     HealthService health =
         HealthService.on(Runnable::run)
-            .volumes(
-                request -> {
-                  throw Status.UNAVAILABLE
-                      .withDescription("UnderReplicated: replicated")
-                      .asException();
-                });
+            .volumes(request -> {
+              throw Status.UNAVAILABLE.withDescription("UnderReplicated: replicated").asException();
+            });
     // The key "pool" denotes a name, so its value is no credential.
     var request = requestWithSecrets().toBuilder().putSecrets("pool", "replicated").build();
     try (var driver = new DriverServer(health.addTo(emptyController()))) {
@@ -183,10 +180,9 @@ class DriverSecretsTest {
     var statuses = new ArrayList<Status>();
     HealthService health =
         HealthService.on(Runnable::run)
-            .volumes(
-                request -> {
-                  throw failure;
-                });
+            .volumes(request -> {
+              throw failure;
+            });
     var controller = health.addTo(emptyController());
     try (var driver =
         new DriverServer(ServerInterceptors.intercept(controller, new StatusRecorder(statuses)))) {

@@ -113,12 +113,11 @@ class HealthResponsesTest {
   void errorsReachTheCallerWithTheirCodes() {
     reports.put("unknown", VolumeHealthReport.UNKNOWN);
     Map.of("", "INVALID_ARGUMENT", "gone", "NOT_FOUND", "unknown", "INTERNAL")
-        .forEach(
-            (volumeId, code) -> {
-              assertThatThrownBy(() -> getFromController(volumeId)).hasMessageStartingWith(code);
-              assertThatThrownBy(() -> getFromNode(volumeId, /* publishPath= */ ""))
-                  .hasMessageStartingWith(code);
-            });
+        .forEach((volumeId, code) -> {
+          assertThatThrownBy(() -> getFromController(volumeId)).hasMessageStartingWith(code);
+          assertThatThrownBy(() -> getFromNode(volumeId, /* publishPath= */ ""))
+              .hasMessageStartingWith(code);
+        });
     assertThatThrownBy(() -> getFromNode("a", "relative"))
         .hasMessageStartingWith("INVALID_ARGUMENT");
     var relativeStagingPath =

@@ -156,20 +156,19 @@ class HealthServiceTest {
     var manuallyTimed = new SourceThreads(threads, (timer, delay) -> timers.add(timer));
     HealthService health =
         HealthService.onThreads(manuallyTimed, Duration.ofMillis(50))
-            .volumes(
-                request -> {
-                  if (request.volumeId().equals("vol-1")) {
-                    // Fires the timeout only now, so that the source is sure to be running.
-                    CompletableFuture<?> timeout = timers.take();
-                    threads.execute(() -> timeout.completeExceptionally(new TimeoutException()));
-                    try {
-                      new CountDownLatch(1).await(); // Only an interrupt ends this.
-                    } catch (InterruptedException e) {
-                      interrupted.countDown();
-                    }
-                  }
-                  return HEALTHY;
-                });
+            .volumes(request -> {
+              if (request.volumeId().equals("vol-1")) {
+                // Fires the timeout only now, so that the source is sure to be running.
+                CompletableFuture<?> timeout = timers.take();
+                threads.execute(() -> timeout.completeExceptionally(new TimeoutException()));
+                try {
+                  new CountDownLatch(1).await(); // Only an interrupt ends this.
+                } catch (InterruptedException e) {
+                  interrupted.countDown();
+                }
+              }
+              return HEALTHY;
+            });
     try (var driver = serve(health)) {
       assertThatThrownBy(() -> get(driver, "vol-1")).hasMessageStartingWith("DEADLINE_EXCEEDED");
       interrupted.await();
@@ -182,11 +181,10 @@ class HealthServiceTest {
     var timeout = new AtomicReference<Duration>();
     HealthService health =
         HealthService.on(Runnable::run)
-            .volumes(
-                request -> {
-                  timeout.set(CurrentCall.get().orElseThrow().timeout());
-                  return HEALTHY;
-                });
+            .volumes(request -> {
+              timeout.set(CurrentCall.get().orElseThrow().timeout());
+              return HEALTHY;
+            });
     try (var driver = serve(health)) {
       get(driver, "vol-1");
     }
@@ -200,14 +198,13 @@ class HealthServiceTest {
     var end = new CountDownLatch(1);
     HealthService health =
         HealthService.on(threads, Duration.ofMillis(50))
-            .volumes(
-                request -> {
-                  if (calls.incrementAndGet() == 1) {
-                    // Ignores the interrupt, as a call to a dead file server does.
-                    Uninterruptibles.awaitUninterruptibly(end);
-                  }
-                  return HEALTHY;
-                });
+            .volumes(request -> {
+              if (calls.incrementAndGet() == 1) {
+                // Ignores the interrupt, as a call to a dead file server does.
+                Uninterruptibles.awaitUninterruptibly(end);
+              }
+              return HEALTHY;
+            });
     try (var driver = serve(health)) {
       // Requests fail until the backoff after the hung call has ended.
       while (catchThrowable(() -> get(driver, "vol-1")) != null) {
@@ -224,11 +221,10 @@ class HealthServiceTest {
     var calls = new AtomicInteger();
     HealthService health =
         HealthService.on(threads)
-            .volumes(
-                request -> {
-                  calls.incrementAndGet();
-                  return HEALTHY;
-                });
+            .volumes(request -> {
+              calls.incrementAndGet();
+              return HEALTHY;
+            });
     try (var driver = serve(health)) {
       get(driver, "vol-1");
       get(driver, "vol-1");

@@ -55,21 +55,19 @@ class InterceptorsTest {
         public void controllerGetVolume(
             ControllerGetVolumeRequest request,
             StreamObserver<ControllerGetVolumeResponse> observer) {
-          threads.execute(
-              () -> {
-                observer.onNext(ControllerGetVolumeResponse.getDefaultInstance());
-                observer.onCompleted();
-              });
+          threads.execute(() -> {
+            observer.onNext(ControllerGetVolumeResponse.getDefaultInstance());
+            observer.onCompleted();
+          });
         }
       }.bindService();
 
   private final HealthService health =
       HealthService.on(threads)
-          .volumes(
-              request -> {
-                seenRequestIds.add(REQUEST_ID.get());
-                return Optional.of(VolumeHealthReport.HEALTHY);
-              });
+          .volumes(request -> {
+            seenRequestIds.add(REQUEST_ID.get());
+            return Optional.of(VolumeHealthReport.HEALTHY);
+          });
 
   @AfterEach
   void stop() {

@@ -150,9 +150,8 @@ class NoFaultVanishesFromADriverTest {
     storageReport =
         StorageHealthReport.of(
             faults.stream()
-                .map(
-                    fault ->
-                        new StorageHealthCondition(fault.status(), fault.reason(), fault.message()))
+                .map(fault ->
+                    new StorageHealthCondition(fault.status(), fault.reason(), fault.message()))
                 .toList());
     secrets = Faults.SECRETS;
 

@@ -126,15 +126,14 @@ class StorageResponsesTest {
   private StorageHealthReport ofBlockVolumes(String... reasons) {
     return StorageHealthReport.of(
         Stream.of(reasons)
-            .map(
-                reason ->
-                    new StorageHealthCondition(
-                        STORAGE_DEGRADED,
-                        reason,
-                        "call " + calls,
-                        /* accessMode= */ null,
-                        VolumeMode.BLOCK,
-                        /* lastTransitionTime= */ null))
+            .map(reason ->
+                new StorageHealthCondition(
+                    STORAGE_DEGRADED,
+                    reason,
+                    "call " + calls,
+                    /* accessMode= */ null,
+                    VolumeMode.BLOCK,
+                    /* lastTransitionTime= */ null))
             .toList());
   }
 }

@@ -38,10 +38,8 @@ class TruncationLogTest {
           .volumes(request -> Optional.of(report()))
           .list(request -> Map.of("vol-1", report()))
           .nodeVolumes(request -> Optional.of(report()))
-          .storage(
-              request ->
-                  StorageHealthReport.of(
-                      new StorageHealthCondition(STORAGE_DEGRADED, reason, message)))
+          .storage(request ->
+              StorageHealthReport.of(new StorageHealthCondition(STORAGE_DEGRADED, reason, message)))
           .volumeConditions();
 
   @AutoClose

@@ -131,14 +131,13 @@ class VolumeConditionsTest {
     var scans = new AtomicInteger();
     HealthService health =
         health()
-            .list(
-                request -> {
-                  scans.incrementAndGet();
-                  if (fails) {
-                    throw Status.UNAVAILABLE.asException();
-                  }
-                  return Map.of("slow", SLOW);
-                });
+            .list(request -> {
+              scans.incrementAndGet();
+              if (fails) {
+                throw Status.UNAVAILABLE.asException();
+              }
+              return Map.of("slow", SLOW);
+            });
     try (var driver = serve(health)) {
       for (int lists = 1; lists <= 2; lists++) {
         assertThat(listPage(driver, /* token= */ "", "any")).hasSize(1);
@@ -160,10 +159,9 @@ class VolumeConditionsTest {
     }
     HealthService failing =
         health()
-            .list(
-                request -> {
-                  throw Status.UNAVAILABLE.asRuntimeException();
-                });
+            .list(request -> {
+              throw Status.UNAVAILABLE.asRuntimeException();
+            });
     try (var driver = serve(failing)) {
       assertThat(list(driver, "slow", "healthy"))
           .containsExactly(unknown("UNAVAILABLE"), unknown("UNAVAILABLE"));

@@ -192,11 +192,10 @@ class CombinedSourceExecutorTest {
     Executor managed =
         task -> {
           VolumeHealthReport session = SESSION.get();
-          threads.execute(
-              () -> {
-                SESSION.set(session);
-                task.run();
-              });
+          threads.execute(() -> {
+            SESSION.set(session);
+            task.run();
+          });
         };
     SESSION.set(CALLERS_SESSION);
     return callAsService(managed, source, serviceTimeout);

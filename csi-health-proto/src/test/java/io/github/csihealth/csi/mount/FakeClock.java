@@ -34,12 +34,11 @@ final class FakeClock implements AutoCloseable {
   private boolean isClosed;
 
   Time asTime() {
-    return timeWith(
-        (delay, kind, result) -> {
-          if (callsThatTimeOut.contains(kind)) {
-            result.completeExceptionally(new TimeoutException());
-          }
-        });
+    return timeWith((delay, kind, result) -> {
+      if (callsThatTimeOut.contains(kind)) {
+        result.completeExceptionally(new TimeoutException());
+      }
+    });
   }
 
   /** Like {@link #asTime}, except that system calls time out in real time. */

@@ -284,9 +284,8 @@ class QueuingDevicesTest {
   private void keepSdaBusy() throws IOException {
     var completed = new AtomicInteger();
     node.write("sys/devices/sda/stat", "0 0 0 0 0 0 0 0 64");
-    clock.inEachWait(
-        () ->
-            node.write("sys/devices/sda/stat", completed.incrementAndGet() + " 0 0 0 0 0 0 0 64"));
+    clock.inEachWait(() ->
+        node.write("sys/devices/sda/stat", completed.incrementAndGet() + " 0 0 0 0 0 0 0 64"));
   }
 
   /** A busy disk completes requests, which already shows that it works. */
@@ -331,10 +330,8 @@ class QueuingDevicesTest {
     createNamedPipe(pipe);
     var completed = new AtomicInteger();
     // The counter of completed requests grows whenever the check reads the clock.
-    clock.atEachReadOfTheClock(
-        () ->
-            node.replace(
-                "sys/devices/sda/stat", "" + completed.addAndGet(completionsPerClockRead)));
+    clock.atEachReadOfTheClock(() ->
+        node.replace("sys/devices/sda/stat", "" + completed.addAndGet(completionsPerClockRead)));
     clock.timeOutAtOnce(Watchdog.Kind.DEVICE);
     try {
       assertThat(text(mounts.check(volume))).contains(result);

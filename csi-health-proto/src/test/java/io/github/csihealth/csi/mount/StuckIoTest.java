@@ -156,12 +156,11 @@ class StuckIoTest {
   void byDefaultAReadMayTakeFiveSeconds(int readMillis, String result) throws IOException {
     mounts = node.checks();
     setRequests(completed(5).reading(1));
-    clock.inEachWait(
-        () -> {
-          if (clock.elapsed().toMillis() >= readMillis) {
-            setRequests(completed(6));
-          }
-        });
+    clock.inEachWait(() -> {
+      if (clock.elapsed().toMillis() >= readMillis) {
+        setRequests(completed(6));
+      }
+    });
     assertThat(check()).contains(result);
   }
 
@@ -456,12 +455,11 @@ class StuckIoTest {
   void aNewFaultIsReportedIfItLastsAQuarterOfASecond(int faultMillis, String result)
       throws IOException {
     node.change(SDA + "/state=offline");
-    clock.inEachWait(
-        () -> {
-          if (clock.elapsed().toMillis() >= faultMillis) {
-            node.change(SDA + "/state=running");
-          }
-        });
+    clock.inEachWait(() -> {
+      if (clock.elapsed().toMillis() >= faultMillis) {
+        node.change(SDA + "/state=running");
+      }
+    });
     assertThat(check()).contains(result);
   }
 

@@ -92,12 +92,11 @@ class WriteProbeTest {
     int farMoreThanTheRetries = 1000;
     var sleptMillis = new AtomicLong();
     assertThatIOException()
-        .isThrownBy(
-            () ->
-                WriteProbe.writeFully(
-                    new BusyFile(/* rejections= */ farMoreThanTheRetries),
-                    ByteBuffer.allocate(100),
-                    sleptMillis::addAndGet))
+        .isThrownBy(() ->
+            WriteProbe.writeFully(
+                new BusyFile(/* rejections= */ farMoreThanTheRetries),
+                ByteBuffer.allocate(100),
+                sleptMillis::addAndGet))
         .extracting(SystemError::of)
         // EAGAIN is ambiguous, because it may come from a server or from this process.
         .isEqualTo(SystemError.AMBIGUOUS);

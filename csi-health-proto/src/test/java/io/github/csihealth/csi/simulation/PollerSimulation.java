@@ -98,9 +98,8 @@ final class PollerSimulation {
     List<String> handles = scenario.handles(hasPvc);
     List<String> unhealthy =
         scenario.handles(
-            hasPvc.and(
-                volume ->
-                    scenario.isUnhealthyButUnlisted(volume) || SimulatedDriver.hasFault(volume)));
+            hasPvc.and(volume ->
+                scenario.isUnhealthyButUnlisted(volume) || SimulatedDriver.hasFault(volume)));
     Map<String, VolumeHealthReport> reports =
         isFirstPoll
             ? controllerPoller.pollNow(handles, unhealthy)

@@ -426,13 +426,12 @@ class PollerSimulationTest {
             .labeled(code, start)
             // The volumes of other nodes come later, when the poller has already found its own.
             .havingPvc((volume, minute) -> isOwn.test(volume) || minute > ONSET)
-            .endingGetsWith(
-                (volume, minute) -> {
-                  if (isBetween(minute, start, recovery)) {
-                    return UNAVAILABLE;
-                  }
-                  return isOwn.test(volume) ? OK : code;
-                })
+            .endingGetsWith((volume, minute) -> {
+              if (isBetween(minute, start, recovery)) {
+                return UNAVAILABLE;
+              }
+              return isOwn.test(volume) ? OK : code;
+            })
             .watching(isOwn)
             .measureWaitsBetween(recovery, recovery + 3)
             .assertWaitAtMost(PROMISED_WAIT)
@@ -543,13 +542,12 @@ class PollerSimulationTest {
             throttled(limit, quota, code)
                 .offering(rpcs)
                 .polledBy(host)
-                .endingListsWith(
-                    minute -> {
-                      if (isBetween(minute, otherClientArrives, otherClientLeaves)) {
-                        quota.exhaust(minute);
-                      }
-                      return quota.tryAcquire(limit.perList, minute) ? OK : code;
-                    })
+                .endingListsWith(minute -> {
+                  if (isBetween(minute, otherClientArrives, otherClientLeaves)) {
+                    quota.exhaust(minute);
+                  }
+                  return quota.tryAcquire(limit.perList, minute) ? OK : code;
+                })
                 .measureWaitsBetween(otherClientLeaves, END_OF_QUOTA_RUN)
                 .assertWaitAtMost(maxWait)
                 .pollsFromMinute(otherClientLeaves + maxWait)
@@ -585,13 +583,12 @@ class PollerSimulationTest {
       var quota = new Quota(kind, 0.3 * size);
       IntPredicate works = volume -> volume % 5 == 0;
       new Scenario(size)
-          .endingGetsWith(
-              (volume, minute) -> {
-                if (!quota.tryAcquire(minute)) {
-                  return RESOURCE_EXHAUSTED;
-                }
-                return works.test(volume) ? OK : INTERNAL;
-              })
+          .endingGetsWith((volume, minute) -> {
+            if (!quota.tryAcquire(minute)) {
+              return RESOURCE_EXHAUSTED;
+            }
+            return works.test(volume) ? OK : INTERNAL;
+          })
           .watching(works)
           .measureWaitsBetween(endOfWarmUp, END_OF_QUOTA_RUN)
           .assertWaitAtMost(12)

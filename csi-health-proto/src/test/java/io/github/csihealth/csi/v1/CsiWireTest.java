@@ -31,13 +31,12 @@ class CsiWireTest {
     JsonNode recorded =
         json.readTree(getClass().getResourceAsStream("/facts/csi-v1.14.0-wire.json"));
     compiled()
-        .forEach(
-            (part, facts) -> {
-              List<Map<String, Object>> expected =
-                  json.convertValue(recorded.get(part), new TypeReference<>() {});
-              expected.forEach(CsiWireTest::removeEmpty);
-              assertThat(facts).as(part).isNotEmpty().containsExactlyInAnyOrderElementsOf(expected);
-            });
+        .forEach((part, facts) -> {
+          List<Map<String, Object>> expected =
+              json.convertValue(recorded.get(part), new TypeReference<>() {});
+          expected.forEach(CsiWireTest::removeEmpty);
+          assertThat(facts).as(part).isNotEmpty().containsExactlyInAnyOrderElementsOf(expected);
+        });
   }
 
   /** The compiled file in the form of the recorded facts. */

@@ -282,10 +282,9 @@ class ConditionAgesTest {
     String list =
         Arrays.stream(conditions)
             .map(condition -> condition.split("/"))
-            .map(
-                part ->
-                    "{\"status\": \"%s\", \"reason\": \"%s\", \"message\": \"%s\"}"
-                        .formatted(part[0], part[1], part.length > 2 ? part[2] : ""))
+            .map(part ->
+                "{\"status\": \"%s\", \"reason\": \"%s\", \"message\": \"%s\"}"
+                    .formatted(part[0], part[1], part.length > 2 ? part[2] : ""))
             .collect(Collectors.joining(", "));
     return Claim.parse(
         """

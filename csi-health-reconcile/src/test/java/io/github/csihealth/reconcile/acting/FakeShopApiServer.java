@@ -249,10 +249,9 @@ final class FakeShopApiServer implements RequestSender {
       String name = claim.at("/metadata/name").asText();
       boolean isUsedByScheduledPod =
           shop.all(PODS).stream()
-              .anyMatch(
-                  pod ->
-                      pod.at("/spec").has("nodeName")
-                          && pod.findValuesAsText("claimName").contains(name));
+              .anyMatch(pod ->
+                  pod.at("/spec").has("nodeName")
+                      && pod.findValuesAsText("claimName").contains(name));
       if (claimsEnd && claim.path("metadata").has("deletionTimestamp") && !isUsedByScheduledPod) {
         String volume = shop.volumeOf(name);
         shop.remove(CLAIMS, name);

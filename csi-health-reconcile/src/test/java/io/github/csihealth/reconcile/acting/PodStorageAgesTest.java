@@ -30,16 +30,15 @@ class PodStorageAgesTest {
     return new PodStorageHealth(
         uid,
         Stream.of(statuses)
-            .map(
-                status ->
-                    new Finding(
-                        /* volume= */ "data",
-                        /* claimName= */ "data",
-                        source,
-                        status,
-                        new VolumeHealthCondition(status, "R", ""),
-                        since,
-                        /* lastChecked= */ null))
+            .map(status ->
+                new Finding(
+                    /* volume= */ "data",
+                    /* claimName= */ "data",
+                    source,
+                    status,
+                    new VolumeHealthCondition(status, "R", ""),
+                    since,
+                    /* lastChecked= */ null))
             .toList(),
         /* isReportedHealthy= */ false,
         /* healthySince= */ null);

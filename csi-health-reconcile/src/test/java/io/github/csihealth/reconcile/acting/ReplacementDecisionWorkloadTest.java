@@ -772,11 +772,10 @@ class ReplacementDecisionWorkloadTest {
     createAndFailDatabase("Database", /* replicas= */ 2);
     var heldLock = new ArrayList<Boolean>();
     fixture.usePolicy(
-        OF_DATABASE.withCopies(
-            pod -> {
-              heldLock.add(Thread.holdsLock(shop.view()));
-              return true;
-            }));
+        OF_DATABASE.withCopies(pod -> {
+          heldLock.add(Thread.holdsLock(shop.view()));
+          return true;
+        }));
     fixture.pollAndExpect(Reason.SAFE);
     // Of the two checks, the first waits for a heartbeat, before it gets to the predicate.
     assertThat(heldLock).containsExactly(false);

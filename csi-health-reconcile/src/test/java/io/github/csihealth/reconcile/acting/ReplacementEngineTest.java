@@ -216,13 +216,12 @@ class ReplacementEngineTest {
     fixture.declineEachStep();
     var writes = new ArrayList<String>();
     ReplacementStep step =
-        fixture.reconcile(
-            request -> {
-              if (!request.method().equals("GET")) {
-                writes.add(request.path());
-              }
-              return api.send(request);
-            });
+        fixture.reconcile(request -> {
+          if (!request.method().equals("GET")) {
+            writes.add(request.path());
+          }
+          return api.send(request);
+        });
 
     assertThat(step.kind()).isEqualTo(Kind.DECLINED);
     assertThat(writes).containsExactly("/api/v1/namespaces/shop/pods/db-0/eviction?dryRun=All");

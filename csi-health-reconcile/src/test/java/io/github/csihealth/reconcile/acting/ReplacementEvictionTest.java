@@ -265,13 +265,12 @@ class ReplacementEvictionTest {
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
     String uid = shop.get(PODS, "db-0").at("/metadata/uid").asText();
     var options = new ArrayList<JsonNode>();
-    fixture.reconcile(
-        request -> {
-          if (request.path().endsWith("/eviction")) {
-            options.add(Shop.json(request.body()).path("deleteOptions"));
-          }
-          return api.send(request);
-        });
+    fixture.reconcile(request -> {
+      if (request.path().endsWith("/eviction")) {
+        options.add(Shop.json(request.body()).path("deleteOptions"));
+      }
+      return api.send(request);
+    });
     assertThat(options).containsExactly(Shop.json("{'preconditions': {'uid': '%s'}}", uid));
   }
 

@@ -61,9 +61,8 @@ class ReplacementGatewayTest {
    */
   static Stream<Arguments> outages() {
     return Gateways.successesAndNotFounds()
-        .flatMap(
-            response ->
-                IntStream.rangeClosed(1, 4).mapToObj(count -> Arguments.of(response, count)));
+        .flatMap(response ->
+            IntStream.rangeClosed(1, 4).mapToObj(count -> Arguments.of(response, count)));
   }
 
   /** A gateway responds to {@code count} requests in a row, from the first whose path matches. */

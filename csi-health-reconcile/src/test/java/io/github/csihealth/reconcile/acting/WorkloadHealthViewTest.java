@@ -382,10 +382,9 @@ class WorkloadHealthViewTest {
     var policy = ReplacementDecisionFixture.POLICY;
     assertThatThrownBy(() -> ofPods("app=db")).hasMessageContaining("\"shop\" is not watched");
     assertThatThrownBy(() -> shop.check(DATA, policy)).hasMessageContaining("is not watched");
-    assertThatThrownBy(
-            () ->
-                ReplacementEngine.on(shop.view())
-                    .reconcile("shop", DATA, () -> null, request -> null, shop.now()))
+    assertThatThrownBy(() ->
+            ReplacementEngine.on(shop.view())
+                .reconcile("shop", DATA, () -> null, request -> null, shop.now()))
         .hasMessageContaining("is not watched");
   }
 

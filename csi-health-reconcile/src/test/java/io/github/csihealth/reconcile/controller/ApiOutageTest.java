@@ -30,15 +30,14 @@ class ApiOutageTest {
 
   /** Fails the requests whose path contains this text, each with another message. */
   private void failRequests(String path, int status) {
-    fixture.respondWith(
-        request -> {
-          if (!request.path().contains(path)) {
-            return fixture.api.handle(request);
-          } else if (status == SILENT) {
-            return null;
-          }
-          return new ApiAnswer(status, Map.of(), "request " + fixture.sent().size());
-        });
+    fixture.respondWith(request -> {
+      if (!request.path().contains(path)) {
+        return fixture.api.handle(request);
+      } else if (status == SILENT) {
+        return null;
+      }
+      return new ApiAnswer(status, Map.of(), "request " + fixture.sent().size());
+    });
   }
 
   private List<String> createPvcs(String namespace, int count) {

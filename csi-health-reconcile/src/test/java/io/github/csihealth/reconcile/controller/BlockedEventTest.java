@@ -340,11 +340,10 @@ class BlockedEventTest {
 
   @Test
   void lostResponsesDuplicateNeitherEvent() {
-    fixture.respondWith(
-        request -> {
-          fixture.api.handle(request);
-          return Gateways.page(502);
-        });
+    fixture.respondWith(request -> {
+      fixture.api.handle(request);
+      return Gateways.page(502);
+    });
     reportAndRunSeconds(LOST, 0);
 
     reportAndRunSeconds(HEALTHY, 600);
@@ -358,14 +357,13 @@ class BlockedEventTest {
    */
   @Test
   void theCurrentStateIsLastEvenIfItWasStoredFirstWithoutAResponse() {
-    fixture.respondWith(
-        request -> {
-          boolean isAboutTheFault = request.body().contains("Lost");
-          if (!isAboutTheFault) {
-            fixture.api.handle(request);
-          }
-          return Gateways.page(502);
-        });
+    fixture.respondWith(request -> {
+      boolean isAboutTheFault = request.body().contains("Lost");
+      if (!isAboutTheFault) {
+        fixture.api.handle(request);
+      }
+      return Gateways.page(502);
+    });
     reportAndRunSeconds(LOST, 0);
     reportAndRunSeconds(HEALTHY, 600);
 

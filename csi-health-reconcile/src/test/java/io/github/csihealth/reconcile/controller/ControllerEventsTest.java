@@ -46,11 +46,10 @@ class ControllerEventsTest {
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
 
   private void applyRequestsButLoseResponses() {
-    fixture.respondWith(
-        request -> {
-          fixture.api.handle(request);
-          return new ApiAnswer(NO_RESPONSE, Map.of(), "lost");
-        });
+    fixture.respondWith(request -> {
+      fixture.api.handle(request);
+      return new ApiAnswer(NO_RESPONSE, Map.of(), "lost");
+    });
   }
 
   @Test

@@ -98,12 +98,11 @@ class ControllerGatewayTest {
   @Test
   void a201IsASuccess() {
     fixture.options.heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
-    fixture.respondWith(
-        request -> {
-          ApiAnswer response = fixture.api.handle(request);
-          boolean isCreation = request.method().equals("POST");
-          return isCreation ? new ApiAnswer(201, Map.of(), response.body()) : response;
-        });
+    fixture.respondWith(request -> {
+      ApiAnswer response = fixture.api.handle(request);
+      boolean isCreation = request.method().equals("POST");
+      return isCreation ? new ApiAnswer(201, Map.of(), response.body()) : response;
+    });
     fixture.restart();
     fixture.report("data", SLOW);
 
@@ -280,11 +279,10 @@ class ControllerGatewayTest {
 
   @Test
   void aPageThatQuotesTheEventDoesNotCountAsItsCreation() {
-    fixture.respondWith(
-        request ->
-            request.path().contains(EVENTS)
-                ? Gateways.of(200, "<pre>" + request.body() + "</pre>")
-                : fixture.api.handle(request));
+    fixture.respondWith(request ->
+        request.path().contains(EVENTS)
+            ? Gateways.of(200, "<pre>" + request.body() + "</pre>")
+            : fixture.api.handle(request));
     fixture.report("data", SLOW);
     fixture.runNow();
 

@@ -109,18 +109,17 @@ class ControllerResponseTableTest {
       this.response = response;
       situation = kind.setUp(log);
       fixture = situation.fixture();
-      fixture.respondWith(
-          request -> {
-            boolean isOver = failures > 0 && recurrence != LASTING;
-            if (!kind.matches(request) || isOver) {
-              return fixture.api.handle(request);
-            }
-            failures++;
-            if (recurrence == ONCE_ALTHOUGH_APPLIED) {
-              fixture.api.handle(request);
-            }
-            return response.answer();
-          });
+      fixture.respondWith(request -> {
+        boolean isOver = failures > 0 && recurrence != LASTING;
+        if (!kind.matches(request) || isOver) {
+          return fixture.api.handle(request);
+        }
+        failures++;
+        if (recurrence == ONCE_ALTHOUGH_APPLIED) {
+          fixture.api.handle(request);
+        }
+        return response.answer();
+      });
     }
 
     void runSecondsExpectingFailure(int seconds) {

@@ -20,11 +20,10 @@ class FlappingEventsTest {
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
 
   private void loseAllResponses() {
-    fixture.respondWith(
-        request -> {
-          fixture.api.handle(request);
-          return Gateways.page(502);
-        });
+    fixture.respondWith(request -> {
+      fixture.api.handle(request);
+      return Gateways.page(502);
+    });
   }
 
   private void flapForAnHour() {

@@ -64,13 +64,12 @@ class NodeHealthControllerTest {
 
   @BeforeEach
   void createObjects() {
-    fixture.options.log(
-        (level, message) -> {
-          fixture.log(level, message);
-          if (level == System.Logger.Level.INFO) {
-            infos.add(message.get());
-          }
-        });
+    fixture.options.log((level, message) -> {
+      fixture.log(level, message);
+      if (level == System.Logger.Level.INFO) {
+        infos.add(message.get());
+      }
+    });
     fixture.createPod("web");
     fixture.createCsiNode(NodeControllerFixture.NODE);
     fixture.restart();
@@ -425,11 +424,10 @@ class NodeHealthControllerTest {
   @Test
   void aForbiddenReadNamesItsPermission() {
     fixture.restartStoringIn(HealthPlace.STATUS);
-    fixture.respondWith(
-        request ->
-            request.path().contains(POD)
-                ? FakeApiServer.status(request.method().equals("GET") ? 403 : 409)
-                : fixture.api.handle(request));
+    fixture.respondWith(request ->
+        request.path().contains(POD)
+            ? FakeApiServer.status(request.method().equals("GET") ? 403 : 409)
+            : fixture.api.handle(request));
     reportAndRun(SLOW);
     fixture.runSeconds(1);
     assertThat(fixture.onlyWarning()).endsWith("; allow get on pods");

@@ -85,10 +85,9 @@ class SendDueTest {
    */
   @Test
   void sendDueUsesTheCallingThreadAndSurvivesExceptions() {
-    fixture.options.log(
-        (level, message) -> {
-          throw new IllegalStateException();
-        });
+    fixture.options.log((level, message) -> {
+      throw new IllegalStateException();
+    });
     fixture.restart();
     fixture.report("data", SLOW);
     var threads = new HashSet<Thread>();

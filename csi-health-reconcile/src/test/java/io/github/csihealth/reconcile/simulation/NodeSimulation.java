@@ -109,9 +109,8 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
     var expected = VolumeHealthReport.combine(List.copyOf(checks.values())).conditions();
     return () -> {
       if (!fixture.api.rejectingWebhook().selects("web")) {
-        VOLUMES.forEach(
-            volume ->
-                assertThat(stored("web", volume)).as("stored web/" + volume).isEqualTo(expected));
+        VOLUMES.forEach(volume ->
+            assertThat(stored("web", volume)).as("stored web/" + volume).isEqualTo(expected));
       }
     };
   }

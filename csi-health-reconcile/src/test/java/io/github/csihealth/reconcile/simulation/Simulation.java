@@ -210,13 +210,12 @@ abstract class Simulation<R extends ControllerFixture> {
   }
 
   private void failRequests(Trouble trouble, Predicate<ControllerRequest> isAffected) {
-    fixture.respondWith(
-        request -> {
-          if (!isAffected.test(request)) {
-            return fixture.api.handle(request);
-          }
-          return trouble == Trouble.SILENT ? null : FakeApiServer.status(503);
-        });
+    fixture.respondWith(request -> {
+      if (!isAffected.test(request)) {
+        return fixture.api.handle(request);
+      }
+      return trouble == Trouble.SILENT ? null : FakeApiServer.status(503);
+    });
   }
 
   /** Each request is retried with backoff, and the log has a few lines for each kind of request. */

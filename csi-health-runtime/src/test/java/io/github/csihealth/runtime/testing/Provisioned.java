@@ -53,12 +53,14 @@ public final class Provisioned {
     String bound = "{\"status\": {\"phase\": \"Bound\"}}";
     server.create(
         """
-        {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "shop", "name": "%s"}, "spec": {"volumeName": "nfs"}}"""
+        {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "shop", "name": "%s"}, "spec": {"volumeName": "nfs"}}\
+        """
             .formatted(name));
     server.create(
         """
         {"kind": "PersistentVolume", "metadata": {"name": "nfs"},
-         "spec": {"nfs": {"server": "nas", "path": "/"}, "claimRef": {"namespace": "shop", "name": "%s", "uid": "%s"}}}"""
+         "spec": {"nfs": {"server": "nas", "path": "/"}, "claimRef": {"namespace": "shop", "name": "%s", "uid": "%s"}}}\
+        """
             .formatted(name, server.claim("shop", name).uid()));
     server.patchStatus("persistentvolumeclaims", "shop", name, bound);
     server.patchStatus("persistentvolumes", "", "nfs", bound);

@@ -153,13 +153,12 @@ public final class FakeCluster implements AutoCloseable {
 
   /** Repeats rounds of all controllers but the monitor, until a round changes no watched object. */
   private void runUntilIdle() {
-    server.exclusively(
-        () -> {
-          for (int round = 0; hasWork && round < MAX_ROUNDS; round++) {
-            hasWork = false;
-            runRound();
-          }
-        });
+    server.exclusively(() -> {
+      for (int round = 0; hasWork && round < MAX_ROUNDS; round++) {
+        hasWork = false;
+        runRound();
+      }
+    });
   }
 
   /** Runs each enabled controller once, except for the monitor. */
@@ -294,11 +293,10 @@ public final class FakeCluster implements AutoCloseable {
    * background thread.
    */
   public FakeCluster sync() {
-    server.exclusively(
-        () -> {
-          runRound();
-          runIfEnabled(Controller.MONITOR);
-        });
+    server.exclusively(() -> {
+      runRound();
+      runIfEnabled(Controller.MONITOR);
+    });
     return this;
   }
 

@@ -142,15 +142,14 @@ public final class FakeMonitor {
         "PVC %s/%s is not Bound. bindNewClaims() binds each new PVC, and bindNewClaimsToLocalVolumes() binds it once a pod uses it",
         namespace,
         name);
-    server.exclusively(
-        () -> {
-          responses.put(claim.volumeName(), report);
-          scope.get().unsettle(claim.volumeName());
-          poll();
-          if (isRunning && report.isPresent()) {
-            warnOfUnstoredFaults(namespace, name, report.get());
-          }
-        });
+    server.exclusively(() -> {
+      responses.put(claim.volumeName(), report);
+      scope.get().unsettle(claim.volumeName());
+      poll();
+      if (isRunning && report.isPresent()) {
+        warnOfUnstoredFaults(namespace, name, report.get());
+      }
+    });
     return this;
   }
 

@@ -109,9 +109,8 @@ final class FakeNodes {
   private Optional<String> nodeOfVolumes(Pod pod) {
     return FakeObjects.claimsOf(pod).stream()
         .flatMap(claim -> objects.get(CLAIMS, pod.namespace(), claim).stream())
-        .flatMap(
-            claim ->
-                objects.get(VOLUMES, NO_NAMESPACE, claim.at("/spec/volumeName").asText()).stream())
+        .flatMap(claim ->
+            objects.get(VOLUMES, NO_NAMESPACE, claim.at("/spec/volumeName").asText()).stream())
         .flatMap(volume -> pinnedNode(volume).stream())
         .findFirst();
   }

@@ -203,17 +203,16 @@ public final class InMemoryApiServer implements AutoCloseable {
 
   /** Adds all stored objects to the index, and keeps it up to date from now on. */
   void addIndex(ObjectIndex index) {
-    onChange(
-        change -> {
-          String resource = change.key().type().fullName();
-          ObjectNode before = change.before();
-          if (before != null) {
-            index.remove(resource, before);
-          }
-          if (!change.isDeletion()) {
-            index.add(resource, change.after());
-          }
-        });
+    onChange(change -> {
+      String resource = change.key().type().fullName();
+      ObjectNode before = change.before();
+      if (before != null) {
+        index.remove(resource, before);
+      }
+      if (!change.isDeletion()) {
+        index.add(resource, change.after());
+      }
+    });
   }
 
   /** Runs the controllers before and after each HTTP request, while the server's lock is held. */
@@ -295,23 +294,23 @@ public final class InMemoryApiServer implements AutoCloseable {
    */
   public String kubeconfig() {
     return """
-        apiVersion: v1
-        kind: Config
-        clusters:
-        - name: in-memory
-          cluster:
-            server: %s
-        contexts:
-        - name: in-memory
-          context:
-            cluster: in-memory
-            user: in-memory
-            namespace: default
-        users:
-        - name: in-memory
-          user: {}
-        current-context: in-memory
-        """
+    apiVersion: v1
+    kind: Config
+    clusters:
+    - name: in-memory
+      cluster:
+        server: %s
+    contexts:
+    - name: in-memory
+      context:
+        cluster: in-memory
+        user: in-memory
+        namespace: default
+    users:
+    - name: in-memory
+      user: {}
+    current-context: in-memory
+    """
         .formatted(url());
   }
 
@@ -362,14 +361,13 @@ public final class InMemoryApiServer implements AutoCloseable {
    */
   public boolean delete(String resource, String namespace, String name) {
     ObjectKey key = key(resource, namespace, name);
-    return store.exclusively(
-        () -> {
-          boolean exists = store.get(key).isPresent();
-          if (exists) {
-            writes.delete(key, DeleteOptions.NONE);
-          }
-          return exists;
-        });
+    return store.exclusively(() -> {
+      boolean exists = store.get(key).isPresent();
+      if (exists) {
+        writes.delete(key, DeleteOptions.NONE);
+      }
+      return exists;
+    });
   }
 
   /**
@@ -716,11 +714,10 @@ public final class InMemoryApiServer implements AutoCloseable {
   }
 
   private static void runTranslatingErrors(Runnable action) {
-    callTranslatingErrors(
-        () -> {
-          action.run();
-          return true;
-        });
+    callTranslatingErrors(() -> {
+      action.run();
+      return true;
+    });
   }
 
   /** Runs an action, and rethrows an error of the API as an {@link IllegalArgumentException}. */

@@ -17,15 +17,14 @@ final class Boundaries {
     return Arbitraries.integers()
         .between(0, values.size() - 1)
         .withDistribution(RandomDistribution.uniform())
-        .edgeCases(
-            cases -> {
-              // Drop the built-in edge cases. They would be duplicates, and jqwik uses only
-              // a limited number of edge cases.
-              cases.filter(builtIn -> false);
-              for (int index = 0; index < values.size(); index++) {
-                cases.add(index);
-              }
-            })
+        .edgeCases(cases -> {
+          // Drop the built-in edge cases. They would be duplicates, and jqwik uses only
+          // a limited number of edge cases.
+          cases.filter(builtIn -> false);
+          for (int index = 0; index < values.size(); index++) {
+            cases.add(index);
+          }
+        })
         .map(values::get);
   }
 }

@@ -29,11 +29,10 @@ final class ConditionLists {
             .withDistribution((size, min, max, center) -> random -> max)
             .edgeCases(cases -> cases.includeOnly(MAX_SIZE));
     return Combinators.combine(counts, counts, lists)
-        .as(
-            (keepFirst, keepLast, list) -> {
-              int end = Math.min(keepFirst, list.size());
-              return list.subList(Math.max(0, end - keepLast), end);
-            });
+        .as((keepFirst, keepLast, list) -> {
+          int end = Math.min(keepFirst, list.size());
+          return list.subList(Math.max(0, end - keepLast), end);
+        });
   }
 
   /** Truncates the list to the size, or pads it with copies of its conditions under new reasons. */

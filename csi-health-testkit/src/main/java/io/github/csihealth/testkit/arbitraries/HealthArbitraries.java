@@ -313,10 +313,9 @@ public final class HealthArbitraries {
    */
   public static Arbitrary<VolumeUpdate> volumeUpdates(Arbitrary<VolumeHealthStatus> statuses) {
     return Combinators.combine(statuses, VOLUME_EDITS)
-        .as(
-            (stored, edit) ->
-                new VolumeUpdate(
-                    stored, edit.nextReport(stored.conditions()), /* hasFailedCheck= */ false));
+        .as((stored, edit) ->
+            new VolumeUpdate(
+                stored, edit.nextReport(stored.conditions()), /* hasFailedCheck= */ false));
   }
 
   /** Generates adverse storage conditions that every API server accepts. */
@@ -407,10 +406,9 @@ public final class HealthArbitraries {
    */
   public static Arbitrary<StorageUpdate> storageUpdates(Arbitrary<StorageHealthStatus> statuses) {
     return Combinators.combine(statuses, STORAGE_EDITS)
-        .as(
-            (stored, edit) ->
-                new StorageUpdate(
-                    stored, edit.nextReport(withoutTimes(stored)), /* hasFailedCheck= */ false));
+        .as((stored, edit) ->
+            new StorageUpdate(
+                stored, edit.nextReport(withoutTimes(stored)), /* hasFailedCheck= */ false));
   }
 
   /**
@@ -480,9 +478,8 @@ public final class HealthArbitraries {
             statuses.list().ofMinSize(1).ofMaxSize(PodLayout.MAX_VOLUMES),
             JsonLayout.any(),
             layouts)
-        .as(
-            (number, volumes, jsonLayout, podLayout) ->
-                Manifests.pod(number, volumes, version, jsonLayout, podLayout));
+        .as((number, volumes, jsonLayout, podLayout) ->
+            Manifests.pod(number, volumes, version, jsonLayout, podLayout));
   }
 
   /**

@@ -82,9 +82,8 @@ public final class HealthProvider implements ArbitraryProvider {
               VolumeUpdate.class,
               volumeUpdates(volumeStatuses()),
               Combinators.combine(volumeStatuses(), invalidVolumeConditionLists())
-                  .as(
-                      (stored, reported) ->
-                          new VolumeUpdate(stored, reported, /* hasFailedCheck= */ false))),
+                  .as((stored, reported) ->
+                      new VolumeUpdate(stored, reported, /* hasFailedCheck= */ false))),
           entry(StorageHealthCondition.class, storageConditions(), invalidStorageConditions()),
           entry(
               StorageHealthReport.class,
@@ -95,9 +94,8 @@ public final class HealthProvider implements ArbitraryProvider {
               StorageUpdate.class,
               storageUpdates(storageStatuses()),
               Combinators.combine(storageStatuses(), invalidStorageConditionLists())
-                  .as(
-                      (stored, reported) ->
-                          new StorageUpdate(stored, reported, /* hasFailedCheck= */ false))),
+                  .as((stored, reported) ->
+                      new StorageUpdate(stored, reported, /* hasFailedCheck= */ false))),
           entry(Claim.class, claims(volumeStatuses()), claims(invalidVolumeStatuses())),
           entry(
               PersistentVolume.class,

@@ -52,12 +52,11 @@ final class ResponseArbitraries {
   static Arbitrary<VolumeHealth> volumes(Arbitrary<List<VolumeHealthCondition>> lists) {
     return Combinators.combine(
             Arbitraries.of("vol-0", "vol-1", "pool-1/vol-2", LONGEST_VOLUME_ID), lists)
-        .as(
-            (id, list) ->
-                VolumeHealth.newBuilder()
-                    .setVolumeId(id)
-                    .addAllHealthStatuses(list.stream().map(ResponseArbitraries::entry).toList())
-                    .build())
+        .as((id, list) ->
+            VolumeHealth.newBuilder()
+                .setVolumeId(id)
+                .addAllHealthStatuses(list.stream().map(ResponseArbitraries::entry).toList())
+                .build())
         .withoutEdgeCases();
   }
 
@@ -105,27 +104,25 @@ final class ResponseArbitraries {
 
   static Arbitrary<ControllerListVolumeHealthResponse> invalidPages() {
     return Combinators.combine(pages(validVolumes()), invalidVolumes())
-        .as(
-            (page, invalid) -> {
-              // Put the invalid entry first, so that it is kept if another entry has the same ID.
-              List<VolumeHealth> entries =
-                  Stream.concat(Stream.of(invalid), page.getEntriesList().stream()).toList();
-              return page(entries, page.getNextToken());
-            });
+        .as((page, invalid) -> {
+          // Put the invalid entry first, so that it is kept if another entry has the same ID.
+          List<VolumeHealth> entries =
+              Stream.concat(Stream.of(invalid), page.getEntriesList().stream()).toList();
+          return page(entries, page.getNextToken());
+        });
   }
 
   static Arbitrary<NodeGetStorageHealthResponse> storage(
       Arbitrary<List<StorageHealthCondition>> lists) {
     return Combinators.combine(lists, Arbitraries.of(CapabilityForm.values()))
-        .as(
-            (conditions, form) ->
-                NodeGetStorageHealthResponse.newBuilder()
-                    .addAllBackendHealth(
-                        conditions.stream()
-                            .flatMap(ResponseArbitraries::backends)
-                            .map(backend -> withEquivalentCapability(backend, form))
-                            .toList())
-                    .build());
+        .as((conditions, form) ->
+            NodeGetStorageHealthResponse.newBuilder()
+                .addAllBackendHealth(
+                    conditions.stream()
+                        .flatMap(ResponseArbitraries::backends)
+                        .map(backend -> withEquivalentCapability(backend, form))
+                        .toList())
+                .build());
   }
 
   /** Rewrites the entry's canonical capability in the given form. */
@@ -185,12 +182,11 @@ final class ResponseArbitraries {
                     .setStatusValue(unrecognizedNumber(condition.statusText()))
                     .build());
     return backends.stream()
-        .map(
-            backend ->
-                backend.toBuilder()
-                    .setReason(condition.reason())
-                    .setMessage(condition.message())
-                    .build());
+        .map(backend ->
+            backend.toBuilder()
+                .setReason(condition.reason())
+                .setMessage(condition.message())
+                .build());
   }
 
   /** Returns the enum number for an unrecognized status: the text itself, if that is a number. */

@@ -42,12 +42,11 @@ final class VolumeArbitraries {
   static Arbitrary<String> invalid() {
     return Combinators.combine(
             trees(), Arbitraries.of("csi", "claimRef", "accessModes", "volumeMode"))
-        .as(
-            (valid, field) -> {
-              ObjectNode volume = valid.deepCopy();
-              objectAt(volume, "/spec").put(field, 7);
-              return volume.toString();
-            });
+        .as((valid, field) -> {
+          ObjectNode volume = valid.deepCopy();
+          objectAt(volume, "/spec").put(field, 7);
+          return volume.toString();
+        });
   }
 
   private static Arbitrary<ObjectNode> trees() {

@@ -28,9 +28,8 @@ record ObservedGroup<C extends HealthCondition<C>>(
   static ObservedGroup<VolumeHealthCondition> of(Pod pod) {
     var statuses = new TreeMap<>(pod.volumeHealth());
     pod.annotatedHealth()
-        .forEach(
-            (volume, annotated) ->
-                statuses.merge(volume, annotated, ObservedGroup::statusUnlessHealthy));
+        .forEach((volume, annotated) ->
+            statuses.merge(volume, annotated, ObservedGroup::statusUnlessHealthy));
     pod.volumes().forEach(volume -> statuses.putIfAbsent(volume.name(), VolumeHealthStatus.ABSENT));
     return new ObservedGroup<>(
         Maps.transformValues(statuses, status -> Observed.of(status, pod.problems())),

@@ -74,9 +74,8 @@ final class ClusterGenerator {
             Arbitraries.longs().between(0, Duration.ofDays(1).toMillis()).map(START::plusMillis),
             volumes().list().ofMinSize(1).ofMaxSize(4),
             storageHealth().list().ofMinSize(1).ofMaxSize(2))
-        .as(
-            (driver, now, volumes, nodes) ->
-                new ClusterObjects(driver, now).cluster(volumes, nodes))
+        .as((driver, now, volumes, nodes) ->
+            new ClusterObjects(driver, now).cluster(volumes, nodes))
         .withoutEdgeCases(); // Their combinations would use up all tries of a property.
   }
 
@@ -140,10 +139,9 @@ final class ClusterGenerator {
             Tuple.of(1, Combinators.combine(stored, valid).as(Conditions<C>::new)),
             Tuple.of(2, Combinators.combine(stored, invalid).as(Conditions<C>::new)));
     return Combinators.combine(pairs, ages)
-        .flatAs(
-            (pair, age) ->
-                toMessage
-                    .apply(Arbitraries.just(pair.reported()))
-                    .map(message -> new Health<>(pair.stored(), message, age)));
+        .flatAs((pair, age) ->
+            toMessage
+                .apply(Arbitraries.just(pair.reported()))
+                .map(message -> new Health<>(pair.stored(), message, age)));
   }
 }

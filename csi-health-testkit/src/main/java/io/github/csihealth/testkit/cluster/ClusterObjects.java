@@ -122,13 +122,13 @@ record ClusterObjects(String driver, Instant now) {
     String healthField =
         health.conditions().isEmpty() ? "" : ", \"healthStatus\": " + health.toJson();
     return """
-        {"apiVersion": "v1", "kind": "PersistentVolumeClaim",
-         "metadata": {"namespace": "%s", "name": "data-web-%s", "uid": "%s",
-           "resourceVersion": "%s", "creationTimestamp": "2025-05-01T00:00:00Z"},
-         "spec": {"accessModes": ["ReadWriteOnce"], "volumeMode": "Filesystem", %s
-           "resources": {"requests": {"storage": "1Gi"}}},
-         "status": {"phase": "%s"%s}}
-        """
+    {"apiVersion": "v1", "kind": "PersistentVolumeClaim",
+     "metadata": {"namespace": "%s", "name": "data-web-%s", "uid": "%s",
+       "resourceVersion": "%s", "creationTimestamp": "2025-05-01T00:00:00Z"},
+     "spec": {"accessModes": ["ReadWriteOnce"], "volumeMode": "Filesystem", %s
+       "resources": {"requests": {"storage": "1Gi"}}},
+     "status": {"phase": "%s"%s}}
+    """
         .formatted(
             namespace,
             number,
@@ -142,16 +142,16 @@ record ClusterObjects(String driver, Instant now) {
   private static String persistentVolume(
       String name, String namespace, int number, String driver, String handle, UUID claimUid) {
     return """
-        {"apiVersion": "v1", "kind": "PersistentVolume",
-         "metadata": {"name": "%s", "uid": "%s", "resourceVersion": "%s",
-           "creationTimestamp": "2025-05-01T00:00:00Z"},
-         "spec": {"accessModes": ["ReadWriteOnce"], "volumeMode": "Filesystem",
-           "capacity": {"storage": "1Gi"},
-           "csi": {"driver": "%s", "volumeHandle": "%s"},
-           "claimRef": {"apiVersion": "v1", "kind": "PersistentVolumeClaim",
-             "namespace": "%s", "name": "data-web-%s", "uid": "%s"}},
-         "status": {"phase": "Bound"}}
-        """
+    {"apiVersion": "v1", "kind": "PersistentVolume",
+     "metadata": {"name": "%s", "uid": "%s", "resourceVersion": "%s",
+       "creationTimestamp": "2025-05-01T00:00:00Z"},
+     "spec": {"accessModes": ["ReadWriteOnce"], "volumeMode": "Filesystem",
+       "capacity": {"storage": "1Gi"},
+       "csi": {"driver": "%s", "volumeHandle": "%s"},
+       "claimRef": {"apiVersion": "v1", "kind": "PersistentVolumeClaim",
+         "namespace": "%s", "name": "data-web-%s", "uid": "%s"}},
+     "status": {"phase": "Bound"}}
+    """
         .formatted(
             name,
             uidOf(name),
@@ -169,17 +169,17 @@ record ClusterObjects(String driver, Instant now) {
    */
   private static String pod(String name, int number, String node, VolumeHealthStatus health) {
     return """
-        {"apiVersion": "v1", "kind": "Pod",
-         "metadata": {"namespace": "shop", "name": "%s", "uid": "%s", "resourceVersion": "%s",
-           "creationTimestamp": "2025-05-01T00:00:00Z"},
-         "spec": {"nodeName": "%s", "serviceAccountName": "default",
-           "containers": [{"name": "web", "image": "web"}],
-           "volumes": [{"name": "data-cache", "emptyDir": {}},
-             {"name": "data", "persistentVolumeClaim": {"claimName": "data-web-%s"}},
-             {"name": "kube-api-access-x7k2p",
-              "projected": {"sources": [{"serviceAccountToken": {"path": "token"}}]}}]},
-         "status": {"phase": "Running", "volumeHealth": [%s]}}
-        """
+    {"apiVersion": "v1", "kind": "Pod",
+     "metadata": {"namespace": "shop", "name": "%s", "uid": "%s", "resourceVersion": "%s",
+       "creationTimestamp": "2025-05-01T00:00:00Z"},
+     "spec": {"nodeName": "%s", "serviceAccountName": "default",
+       "containers": [{"name": "web", "image": "web"}],
+       "volumes": [{"name": "data-cache", "emptyDir": {}},
+         {"name": "data", "persistentVolumeClaim": {"claimName": "data-web-%s"}},
+         {"name": "kube-api-access-x7k2p",
+          "projected": {"sources": [{"serviceAccountToken": {"path": "token"}}]}}]},
+     "status": {"phase": "Running", "volumeHealth": [%s]}}
+    """
         .formatted(
             name,
             uidOf(name),

@@ -85,11 +85,10 @@ final class HistoryGenerator {
     Arbitrary<List<VolumeHealthCondition>> conditions =
         Arbitraries.of(CONDITIONS).list().uniqueElements().ofMaxSize(2);
     return Combinators.combine(Arbitraries.of(LiveCluster.KEYS), conditions)
-        .as(
-            (claim, reported) ->
-                step(
-                    "%s: %s".formatted(claim, reported.isEmpty() ? "healthy" : reported),
-                    cluster -> cluster.report(claim, reported)));
+        .as((claim, reported) ->
+            step(
+                "%s: %s".formatted(claim, reported.isEmpty() ? "healthy" : reported),
+                cluster -> cluster.report(claim, reported)));
   }
 
   private static Transformer<LiveCluster> advanceClockStep(int minutes) {
@@ -108,10 +107,9 @@ final class HistoryGenerator {
     return Combinators.combine(
             Arbitraries.of(LiveCluster.KEYS),
             Arbitraries.<List<VolumeHealthCondition>>of(List.of(), List.of(UNKNOWN_CONDITION)))
-        .as(
-            (claim, stored) ->
-                step(
-                    "%s is recreated%s".formatted(claim, stored.isEmpty() ? "" : " as " + stored),
-                    cluster -> cluster.recreate(claim, stored)));
+        .as((claim, stored) ->
+            step(
+                "%s is recreated%s".formatted(claim, stored.isEmpty() ? "" : " as " + stored),
+                cluster -> cluster.recreate(claim, stored)));
   }
 }

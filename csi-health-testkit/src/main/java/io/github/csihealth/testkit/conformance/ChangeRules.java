@@ -29,12 +29,11 @@ final class ChangeRules {
   /** Returns the rules about the first poll. They must run before any other rule calls the RPCs. */
   static List<Rule> ofFirstPolls(List<HealthView> views) {
     return views.stream()
-        .map(
-            view ->
-                view.rule(
-                    "reports a fault that precedes its first poll",
-                    SOURCE,
-                    trial -> new ChangeRules(trial, view).reportsAnEarlierFault()))
+        .map(view ->
+            view.rule(
+                "reports a fault that precedes its first poll",
+                SOURCE,
+                trial -> new ChangeRules(trial, view).reportsAnEarlierFault()))
         .toList();
   }
 

@@ -29,11 +29,10 @@ final class OutageWarnings {
 
   void recordDuringOutage(List<Map<String, Sighting>> polls) {
     for (Map<String, Sighting> poll : polls) {
-      poll.forEach(
-          (volumeId, sighting) -> {
-            keepFirst("during", compareConditions(volumeId, sighting));
-            keepFirst("during", compareSeverity(volumeId, sighting));
-          });
+      poll.forEach((volumeId, sighting) -> {
+        keepFirst("during", compareConditions(volumeId, sighting));
+        keepFirst("during", compareSeverity(volumeId, sighting));
+      });
     }
   }
 

@@ -121,12 +121,11 @@ final class ReportRules {
   /** Returns the requirements that a report's problems name, or all if they name none. */
   static List<String> unmetRequirements(Report report) {
     var unmet = new LinkedHashSet<String>();
-    REQUIREMENTS.forEach(
-        (prefix, requirement) -> {
-          if (report.problems().stream().anyMatch(problem -> problem.startsWith(prefix))) {
-            unmet.add(requirement);
-          }
-        });
+    REQUIREMENTS.forEach((prefix, requirement) -> {
+      if (report.problems().stream().anyMatch(problem -> problem.startsWith(prefix))) {
+        unmet.add(requirement);
+      }
+    });
     if (unmet.isEmpty()) {
       unmet.addAll(REQUIREMENTS.values());
     }

@@ -38,37 +38,33 @@ final class ClaimChecker {
    * Checks the previous step a last time, and arranges a check before each write of the new step.
    */
   void beginStep(ContractRule stepRule) {
-    claims.atomically(
-        () -> {
-          check();
-          rule = stepRule;
-          environment.beginStep();
-          claims.tracked().forEach(TestClaim::beginStep);
-          environment.runBefore(
-              request -> !request.method().equals("GET"), this::checkOnServerThread);
-        });
+    claims.atomically(() -> {
+      check();
+      rule = stepRule;
+      environment.beginStep();
+      claims.tracked().forEach(TestClaim::beginStep);
+      environment.runBefore(request -> !request.method().equals("GET"), this::checkOnServerThread);
+    });
   }
 
   /** Throws if a PVC stores conditions that it must not have, or did so before an earlier write. */
   void check() {
-    claims.atomically(
-        () -> {
-          if (pendingViolation != null) {
-            throw pendingViolation;
-          }
-          claims.tracked().forEach(claim -> claim.check(rule, sideViolations));
-        });
+    claims.atomically(() -> {
+      if (pendingViolation != null) {
+        throw pendingViolation;
+      }
+      claims.tracked().forEach(claim -> claim.check(rule, sideViolations));
+    });
   }
 
   private void checkOnServerThread() {
-    claims.atomically(
-        () -> {
-          try {
-            check();
-          } catch (Violation e) {
-            pendingViolation = e;
-          }
-        });
+    claims.atomically(() -> {
+      try {
+        check();
+      } catch (Violation e) {
+        pendingViolation = e;
+      }
+    });
   }
 
   /** Checks all PVCs, and returns one that does not store the expected conditions yet. */
@@ -82,11 +78,10 @@ final class ClaimChecker {
   }
 
   private Optional<TestClaim> checkAndFindOutdated(Predicate<TestClaim> isUpToDate) {
-    return claims.callAtomically(
-        () -> {
-          check();
-          return claims.tracked().stream().filter(isUpToDate.negate()).findFirst();
-        });
+    return claims.callAtomically(() -> {
+      check();
+      return claims.tracked().stream().filter(isUpToDate.negate()).findFirst();
+    });
   }
 
   /**

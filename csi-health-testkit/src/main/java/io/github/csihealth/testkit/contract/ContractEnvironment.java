@@ -185,9 +185,8 @@ public final class ContractEnvironment {
   /** Whether this step had a protobuf request for the resource. The server rejects all of those. */
   boolean hasRejectedProtobufFor(String resource) {
     return requestsOfStep()
-        .anyMatch(
-            request ->
-                request.resource().equals(resource) && request.contentType().endsWith("protobuf"));
+        .anyMatch(request ->
+            request.resource().equals(resource) && request.contentType().endsWith("protobuf"));
   }
 
   /** Runs the action before the API server handles each matching request of this step. */

@@ -87,10 +87,9 @@ final class DriverFaultSteps {
 
   /** Restarts the controller on a driver that does not offer ControllerListVolumeHealth. */
   void restartWithoutList() throws Exception {
-    context.restart(
-        () -> {
-          backend.removeList();
-          context.reportConditions();
-        });
+    context.restart(() -> {
+      backend.removeList();
+      context.reportConditions();
+    });
   }
 }

@@ -156,10 +156,9 @@ final class OutagePlayer {
   private void launchAndAwaitFirstFailure() throws Exception {
     context.environment().backend().resetPolls();
     context.controller().lifecycle().launch();
-    context.await(
-        () ->
-            active.attempts() > 0
-                || context.environment().backend().polls() > POLLS_WITHOUT_FAILED_REQUEST);
+    context.await(() ->
+        active.attempts() > 0
+            || context.environment().backend().polls() > POLLS_WITHOUT_FAILED_REQUEST);
   }
 
   /** Keeps the outage going for the time of this many polls, even if the controller backs off. */
@@ -171,9 +170,8 @@ final class OutagePlayer {
     if (retriesInRealTime()) {
       // In real time, wait for one failure per poll, or for these polls' share of REAL_LENGTH.
       long enoughMillis = REAL_LENGTH.toMillis() * polls / LASTING_POLLS;
-      context.await(
-          () ->
-              active.attempts() >= enoughFailures || elapsed.elapsed(MILLISECONDS) > enoughMillis);
+      context.await(() ->
+          active.attempts() >= enoughFailures || elapsed.elapsed(MILLISECONDS) > enoughMillis);
     }
   }
 

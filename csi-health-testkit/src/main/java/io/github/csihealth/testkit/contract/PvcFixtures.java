@@ -55,33 +55,31 @@ final class PvcFixtures {
    * original's volume handle.
    */
   void addLookalikes(TestClaim original) {
-    claims.atomically(
-        () -> {
-          claims.addOrReplace(
-              "pending",
-              original.handle(),
-              claim -> claim.create(original.volumeName(), "Pending", ABSENT));
-          claims.addOrReplace(
-              "of-another-driver",
-              original.handle(),
-              claim -> claim.createBound("other." + driver, ABSENT));
-        });
+    claims.atomically(() -> {
+      claims.addOrReplace(
+          "pending",
+          original.handle(),
+          claim -> claim.create(original.volumeName(), "Pending", ABSENT));
+      claims.addOrReplace(
+          "of-another-driver",
+          original.handle(),
+          claim -> claim.createBound("other." + driver, ABSENT));
+    });
   }
 
   /** Adds a PVC as a restore from a backup leaves it: Bound to a PV that names its former UID. */
   TestClaim addWithForeignVolume(List<VolumeHealthCondition> report) {
-    return claims.callAtomically(
-        () -> {
-          TestClaim former = addUnchecked("restored"); // Only its PV is created.
-          former.objects().createVolume(driver, "Bound");
-          return claims.addOrReplace(
-              former.name(),
-              former.handle(),
-              restored -> {
-                restored.serve(report); // The PVC must not get this health.
-                restored.create(former.volumeName(), "Bound", ABSENT);
-              });
-        });
+    return claims.callAtomically(() -> {
+      TestClaim former = addUnchecked("restored"); // Only its PV is created.
+      former.objects().createVolume(driver, "Bound");
+      return claims.addOrReplace(
+          former.name(),
+          former.handle(),
+          restored -> {
+            restored.serve(report); // The PVC must not get this health.
+            restored.create(former.volumeName(), "Bound", ABSENT);
+          });
+    });
   }
 
   /**
@@ -89,13 +87,12 @@ final class PvcFixtures {
    * has the report, and the PVC in a namespace that sorts after it is healthy.
    */
   void addNamesakes(TestClaim original, List<VolumeHealthCondition> report) {
-    claims.atomically(
-        () -> {
-          // The count of PVCs so far gives each call namespaces of its own.
-          String suffix = claims.count() + "-" + claims.namespace();
-          addNamesake("a" + suffix, original.name(), report);
-          addNamesake("z" + suffix, original.name(), List.of());
-        });
+    claims.atomically(() -> {
+      // The count of PVCs so far gives each call namespaces of its own.
+      String suffix = claims.count() + "-" + claims.namespace();
+      addNamesake("a" + suffix, original.name(), report);
+      addNamesake("z" + suffix, original.name(), List.of());
+    });
   }
 
   private void addNamesake(String namespace, String name, List<VolumeHealthCondition> report) {
@@ -117,64 +114,60 @@ final class PvcFixtures {
    *     again
    */
   TestClaim addTwin(TestClaim original, List<VolumeHealthCondition> earlier) {
-    return claims.callAtomically(
-        () -> {
-          for (String prefix : FIRST_AND_LAST) {
-            claims
-                .addUnchecked(prefix + "released", original.handle())
-                .objects()
-                .createVolume(driver, "Released");
-          }
-          return claims.addOrReplace(
-              "twin",
-              original.handle(),
-              twin -> createTwin(twin, earlier, original.expectedConditions()));
-        });
+    return claims.callAtomically(() -> {
+      for (String prefix : FIRST_AND_LAST) {
+        claims
+            .addUnchecked(prefix + "released", original.handle())
+            .objects()
+            .createVolume(driver, "Released");
+      }
+      return claims.addOrReplace(
+          "twin",
+          original.handle(),
+          twin -> createTwin(twin, earlier, original.expectedConditions()));
+    });
   }
 
   private void createTwin(
       TestClaim twin, List<VolumeHealthCondition> earlier, List<VolumeHealthCondition> current) {
     twin.report(current);
     // The new twin starts without health, and may get the earlier report before the current one.
-    twin.tolerate(
-        stored ->
-            stored.isHealthy()
-                || Conditions.sameKeys(stored.conditions(), earlier)
-                || Conditions.sameKeys(stored.conditions(), current));
+    twin.tolerate(stored ->
+        stored.isHealthy()
+            || Conditions.sameKeys(stored.conditions(), earlier)
+            || Conditions.sameKeys(stored.conditions(), current));
     twin.createBound(driver, ABSENT);
   }
 
   /** Adds NFS volumes, PVCs without a PV, and unhealthy PVs without a PVC. None may get health. */
   void addOtherObjects(List<VolumeHealthCondition> fault) {
-    claims.atomically(
-        () -> {
-          for (String prefix : FIRST_AND_LAST) {
-            claims.addOrReplace(
-                prefix + "nfs", NO_HANDLE, claim -> claim.createBound(NO_DRIVER, ABSENT));
-            claims.addOrReplace(prefix + "unbound", NO_HANDLE, TestClaim::createUnbound);
-            claims.addOrReplace(
-                prefix + "lost", NO_HANDLE, claim -> claim.create("deleted-pv", "Lost", ABSENT));
-            for (String phase : List.of("Available", "Released")) {
-              TestClaim volumeOnly = addUnchecked(prefix + Ascii.toLowerCase(phase));
-              volumeOnly.serve(fault);
-              volumeOnly.objects().createVolume(driver, phase);
-            }
-          }
-        });
+    claims.atomically(() -> {
+      for (String prefix : FIRST_AND_LAST) {
+        claims.addOrReplace(
+            prefix + "nfs", NO_HANDLE, claim -> claim.createBound(NO_DRIVER, ABSENT));
+        claims.addOrReplace(prefix + "unbound", NO_HANDLE, TestClaim::createUnbound);
+        claims.addOrReplace(
+            prefix + "lost", NO_HANDLE, claim -> claim.create("deleted-pv", "Lost", ABSENT));
+        for (String phase : List.of("Available", "Released")) {
+          TestClaim volumeOnly = addUnchecked(prefix + Ascii.toLowerCase(phase));
+          volumeOnly.serve(fault);
+          volumeOnly.objects().createVolume(driver, phase);
+        }
+      }
+    });
   }
 
   /** Adds unchecked PVCs with each {@link Breakage}. */
   List<TestClaim> addBrokenNeighbors(List<VolumeHealthCondition> fault) {
-    return claims.callAtomically(
-        () -> {
-          var neighbors = new ArrayList<TestClaim>();
-          for (String prefix : FIRST_AND_LAST) {
-            for (Breakage breakage : Breakage.values()) {
-              neighbors.add(addBrokenNeighbor(prefix, breakage, fault));
-            }
-          }
-          return neighbors;
-        });
+    return claims.callAtomically(() -> {
+      var neighbors = new ArrayList<TestClaim>();
+      for (String prefix : FIRST_AND_LAST) {
+        for (Breakage breakage : Breakage.values()) {
+          neighbors.add(addBrokenNeighbor(prefix, breakage, fault));
+        }
+      }
+      return neighbors;
+    });
   }
 
   private TestClaim addBrokenNeighbor(
@@ -193,17 +186,16 @@ final class PvcFixtures {
 
   /** Adds unchecked PVCs whose volumes report an unrecognized status. */
   List<TestClaim> addUnknownNeighbors() {
-    return claims.callAtomically(
-        () -> {
-          var neighbors = new ArrayList<TestClaim>();
-          for (String prefix : FIRST_AND_LAST) {
-            TestClaim claim = addUnchecked(prefix + "unknown");
-            claim.serve(List.of(Backend.UNKNOWN_CONDITION));
-            claim.createBound(driver, ABSENT);
-            neighbors.add(claim);
-          }
-          return neighbors;
-        });
+    return claims.callAtomically(() -> {
+      var neighbors = new ArrayList<TestClaim>();
+      for (String prefix : FIRST_AND_LAST) {
+        TestClaim claim = addUnchecked(prefix + "unknown");
+        claim.serve(List.of(Backend.UNKNOWN_CONDITION));
+        claim.createBound(driver, ABSENT);
+        neighbors.add(claim);
+      }
+      return neighbors;
+    });
   }
 
   private TestClaim addUnchecked(String name) {

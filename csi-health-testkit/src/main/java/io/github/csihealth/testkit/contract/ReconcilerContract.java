@@ -74,10 +74,9 @@ public abstract class ReconcilerContract {
     // Each test calls the function itself, so that coverage and mutation tools see what it checks.
     return ReconcilerRules.ALL.stream()
         .filter(options::isEnabled)
-        .map(
-            rule ->
-                DynamicTest.dynamicTest(
-                    rule.name(), () -> new ReconcilerTrial(this::call, rule).run(inputs, options)));
+        .map(rule ->
+            DynamicTest.dynamicTest(
+                rule.name(), () -> new ReconcilerTrial(this::call, rule).run(inputs, options)));
   }
 
   private VolumeHealthStatus call(Reconciliation<VolumeHealthCondition> call) {

@@ -184,10 +184,11 @@ final class WriterRules<C extends HealthCondition<C>> {
     }
     if (outcome.patch().isEmpty()) {
       return """
-          The API server rejected your first patch, and the second call, with the current \
-          object, returned no patch, so it %s. Compare the report with the health in the object \
-          that you are given, and do not remember a patch as written before the API server has \
-          accepted it"""
+      The API server rejected your first patch, and the second call, with the current \
+      object, returned no patch, so it %s. Compare the report with the health in the object \
+      that you are given, and do not remember a patch as written before the API server has \
+      accepted it\
+      """
           .formatted(mistakes);
     }
     return "The API server rejected your first patch, and the patch of the second call, with the current object, %s. Build each patch only from the object that you are given"

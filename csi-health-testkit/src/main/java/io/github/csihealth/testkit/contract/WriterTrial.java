@@ -47,10 +47,9 @@ final class WriterTrial<C extends HealthCondition<C>> {
   Stream<DynamicTest> tests() {
     var run = Suppliers.memoize(this::run);
     return rules.enabled().stream()
-        .map(
-            rule ->
-                DynamicTest.dynamicTest(
-                    rule.name(), () -> run.get().ifPresent(finding -> failOrSkip(finding, rule))));
+        .map(rule ->
+            DynamicTest.dynamicTest(
+                rule.name(), () -> run.get().ifPresent(finding -> failOrSkip(finding, rule))));
   }
 
   /** Fails the test of the broken rule, and skips the tests of all other rules. */

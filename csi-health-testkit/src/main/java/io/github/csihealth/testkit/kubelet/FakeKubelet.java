@@ -237,10 +237,9 @@ public final class FakeKubelet {
    */
   public synchronized void deregisterDriver() {
     String name =
-        driverName.orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "no driver is registered. A poll() registers the driver if GetPluginInfo returns its name"));
+        driverName.orElseThrow(() ->
+            new IllegalStateException(
+                "no driver is registered. A poll() registers the driver if GetPluginInfo returns its name"));
     try {
       csiNode.deregister(name);
     } catch (ApiCallException e) {

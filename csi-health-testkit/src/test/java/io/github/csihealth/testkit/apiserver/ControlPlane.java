@@ -41,9 +41,9 @@ public final class ControlPlane {
         rest.post(
             rbac + "clusterrolebindings",
             """
-        {"metadata": {"name": "%1$s"}, "roleRef": {"kind": "ClusterRole", "name": "%1$s"},
-         "subjects": [{"kind": "ServiceAccount", "namespace": "kube-system", "name": "%1$s"}]}
-        """
+            {"metadata": {"name": "%1$s"}, "roleRef": {"kind": "ClusterRole", "name": "%1$s"},
+             "subjects": [{"kind": "ServiceAccount", "namespace": "kube-system", "name": "%1$s"}]}
+            """
                 .formatted(role)));
     JsonNode token = assertCreated(rest.post(accounts + "/" + role + "/token", "{}"));
     return KubeApiServer.kubeconfig(server.url(), token.at("/status/token").asText());
@@ -118,11 +118,10 @@ public final class ControlPlane {
    */
   private boolean hasReservedVolume(JsonNode claim) {
     return rest.get("/api/v1/persistentvolumes").json().findValues("claimRef").stream()
-        .anyMatch(
-            reference ->
-                reference.path("uid").equals(claim.at("/metadata/uid"))
-                    || (!reference.has("uid")
-                        && reference.path("name").equals(claim.at("/metadata/name"))));
+        .anyMatch(reference ->
+            reference.path("uid").equals(claim.at("/metadata/uid"))
+                || (!reference.has("uid")
+                    && reference.path("name").equals(claim.at("/metadata/name"))));
   }
 
   private void advancePod(JsonNode pod) {
@@ -157,10 +156,9 @@ public final class ControlPlane {
   private boolean areClaimsUsable(String namespacePath, JsonNode pod) {
     return pod.at("/spec/volumes").findValuesAsText("claimName").stream()
         .map(name -> get(namespacePath + "/persistentvolumeclaims/" + name))
-        .allMatch(
-            claim ->
-                claim.at("/status/phase").asText().equals("Bound")
-                    && !claim.path("metadata").has("deletionTimestamp"));
+        .allMatch(claim ->
+            claim.at("/status/phase").asText().equals("Bound")
+                && !claim.path("metadata").has("deletionTimestamp"));
   }
 
   public void stop() throws IOException {

@@ -18,7 +18,8 @@ class FakeClusterReactionTest {
   private static final String CLAIM_SPEC =
       """
       "spec": {"volumeName": "", "accessModes": ["ReadWriteOnce"],
-        "resources": {"requests": {"storage": "1Gi"}}}""";
+        "resources": {"requests": {"storage": "1Gi"}}}\
+      """;
 
   @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
   private final Rest rest = new Rest(server);
@@ -33,7 +34,8 @@ class FakeClusterReactionTest {
 
   private static String claim(String name) {
     return """
-        {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "shop", "name": "%s"}, %s}"""
+    {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "shop", "name": "%s"}, %s}\
+    """
         .formatted(name, CLAIM_SPEC);
   }
 
@@ -49,7 +51,8 @@ class FakeClusterReactionTest {
         SETS,
         """
         {"metadata": {"name": "%s"}, "spec": {"template": {"spec": {%s}},
-         "volumeClaimTemplates": [{"metadata": {"name": "data"}, %s}]}}"""
+         "volumeClaimTemplates": [{"metadata": {"name": "data"}, %s}]}}\
+        """
             .formatted(name, podSpec, CLAIM_SPEC));
   }
 

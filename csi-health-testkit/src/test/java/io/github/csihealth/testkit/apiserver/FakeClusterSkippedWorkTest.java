@@ -114,11 +114,10 @@ class FakeClusterSkippedWorkTest {
       server.delete("persistentvolumes", "", "orphan");
       assertThat(cluster.bindNewClaims().destroyedVolumes()).isEmpty();
 
-      server.exclusively(
-          () -> {
-            server.create(CLAIM);
-            server.delete("persistentvolumeclaims", "shop", "data");
-          });
+      server.exclusively(() -> {
+        server.create(CLAIM);
+        server.delete("persistentvolumeclaims", "shop", "data");
+      });
       cluster.sync();
       assertThat(server.list("persistentvolumes")).isEmpty();
     }

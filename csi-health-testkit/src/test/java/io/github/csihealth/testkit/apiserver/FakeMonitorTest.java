@@ -37,15 +37,14 @@ class FakeMonitorTest {
 
     // Holding the server's lock keeps the background thread from polling.
     ServerInternals.of(server)
-        .exclusively(
-            () -> {
-              clock.advance(Duration.ofSeconds(19));
-              assertThat(lastRenewalOfTheHeartbeat()).isEqualTo(start);
-              clock.advance(Duration.ofSeconds(20));
-              assertThat(lastRenewalOfTheHeartbeat()).isEqualTo(start.plusSeconds(20));
-              clock.advance(Duration.ofSeconds(1));
-              assertThat(lastRenewalOfTheHeartbeat()).isEqualTo(start.plusSeconds(40));
-            });
+        .exclusively(() -> {
+          clock.advance(Duration.ofSeconds(19));
+          assertThat(lastRenewalOfTheHeartbeat()).isEqualTo(start);
+          clock.advance(Duration.ofSeconds(20));
+          assertThat(lastRenewalOfTheHeartbeat()).isEqualTo(start.plusSeconds(20));
+          clock.advance(Duration.ofSeconds(1));
+          assertThat(lastRenewalOfTheHeartbeat()).isEqualTo(start.plusSeconds(40));
+        });
   }
 
   private Instant lastRenewalOfTheHeartbeat() {

@@ -150,13 +150,12 @@ class InMemoryApiServerTest {
             "persistentvolumeclaims", "shop", "data", "{\"status\": {\"phase\": \"Lost\"}}");
 
     assertThat(Rest.json(patched).at("/status/phase").asText()).isEqualTo("Lost");
-    assertThatThrownBy(
-            () ->
-                server.patchStatus(
-                    "persistentvolumeclaims",
-                    "shop",
-                    "data",
-                    "{\"status\": {\"healthStatus\": {\"healthConditions\": [{}]}}}"))
+    assertThatThrownBy(() ->
+            server.patchStatus(
+                "persistentvolumeclaims",
+                "shop",
+                "data",
+                "{\"status\": {\"healthStatus\": {\"healthConditions\": [{}]}}}"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("Required value");
   }
@@ -240,10 +239,10 @@ class InMemoryApiServerTest {
 
   private static String lease(String holder) {
     return """
-        {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"name": "leader"},
-         "spec": {"holderIdentity": "%s", "leaseDurationSeconds": 15, "leaseTransitions": 0,
-           "renewTime": "2026-01-01T00:00:00.123456Z"}}
-        """
+    {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"name": "leader"},
+     "spec": {"holderIdentity": "%s", "leaseDurationSeconds": 15, "leaseTransitions": 0,
+       "renewTime": "2026-01-01T00:00:00.123456Z"}}
+    """
         .formatted(holder);
   }
 
@@ -283,12 +282,11 @@ class InMemoryApiServerTest {
     List<Future<?>> done = new ArrayList<>();
     for (int i = 0; i < threads; i++) {
       done.add(
-          writers.submit(
-              () -> {
-                for (int n = 0; n < incrementsPerThread; n++) {
-                  incrementCounter();
-                }
-              }));
+          writers.submit(() -> {
+            for (int n = 0; n < incrementsPerThread; n++) {
+              incrementCounter();
+            }
+          }));
     }
     for (Future<?> future : done) {
       future.get();

@@ -153,13 +153,13 @@ public final class KubeApiServer implements AutoCloseable {
   /** A kubeconfig for the API server at this URL. */
   public static String kubeconfig(String url, String token) {
     return """
-        apiVersion: v1
-        kind: Config
-        clusters: [{name: test, cluster: {server: "%s", insecure-skip-tls-verify: true}}]
-        users: [{name: test, user: {token: "%s"}}]
-        contexts: [{name: test, context: {cluster: test, user: test}}]
-        current-context: test
-        """
+    apiVersion: v1
+    kind: Config
+    clusters: [{name: test, cluster: {server: "%s", insecure-skip-tls-verify: true}}]
+    users: [{name: test, user: {token: "%s"}}]
+    contexts: [{name: test, context: {cluster: test, user: test}}]
+    current-context: test
+    """
         .formatted(url, token);
   }
 

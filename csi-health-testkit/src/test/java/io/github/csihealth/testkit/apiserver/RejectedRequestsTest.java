@@ -51,7 +51,8 @@ class RejectedRequestsTest {
     String event =
         """
         {"metadata": {"name": "e"}, "involvedObject": {"namespace": "%s"}, "eventTime": %s,
-         "reportingComponent": "c", "reportingInstance": "i", "action": "A", "reason": "R"}"""
+         "reportingComponent": "c", "reportingInstance": "i", "action": "A", "reason": "R"}\
+        """
             .formatted(objectNamespace, hasEventTime ? "\"2026-01-01T00:00:00.000000Z\"" : "null");
 
     assertThat(rest.post("/api/v1/namespaces/" + namespace + "/events", event).code())
@@ -74,7 +75,8 @@ class RejectedRequestsTest {
         """
         {"metadata": {"name": "e"}, "regarding": {"namespace": "shop"}, "type": "Normal", %s,
          "eventTime": "2026-01-01T00:00:00.000000Z", "reportingController": "c",
-         "reportingInstance": "i", "action": "A", "reason": "R"}"""
+         "reportingInstance": "i", "action": "A", "reason": "R"}\
+        """
             .formatted(field);
 
     assertThat(rest.post("/apis/events.k8s.io/v1/namespaces/shop/events", event).code())

@@ -123,7 +123,8 @@ class DistributionTest {
     requirePercent(
         3,
         "Unknown beside a fault",
-        status.state() == HealthState.UNHEALTHY && !stored.stream().allMatch(HealthCondition::isKnown));
+        status.state() == HealthState.UNHEALTHY
+            && !stored.stream().allMatch(HealthCondition::isKnown));
     requirePercent(5, "longest reason", stored.stream().anyMatch(c -> c.reason().length() == 256));
     requirePercent(
         5,
@@ -145,7 +146,8 @@ class DistributionTest {
         2,
         "unknown beside known",
         !report.isUnknown() && !sentByDriver.stream().allMatch(HealthCondition::isKnown));
-    requirePercent(2, "more than 16", sentByDriver.stream().filter(HealthCondition::isKnown).count() > 16);
+    requirePercent(
+        2, "more than 16", sentByDriver.stream().filter(HealthCondition::isKnown).count() > 16);
     requirePercent(
         0.5, "from 15 to 16", stored.conditions().size() == 15 && report.conditions().size() == 16);
     requirePercent(
@@ -201,12 +203,10 @@ class DistributionTest {
 
   private static <C> List<String> differingFields(Class<C> type, C one, C other) {
     return reportedFields(type).stream()
-        .filter(
-            field ->
-                assertDoesNotThrow(
-                    () ->
-                        !Objects.equals(
-                            field.getAccessor().invoke(one), field.getAccessor().invoke(other))))
+        .filter(field ->
+            assertDoesNotThrow(() ->
+                !Objects.equals(
+                    field.getAccessor().invoke(one), field.getAccessor().invoke(other))))
         .map(RecordComponent::getName)
         .toList();
   }

@@ -101,10 +101,9 @@ class ReportSeriesTest {
       List<List<VolumeHealthReport>> all,
       BiPredicate<VolumeHealthReport, VolumeHealthReport> step) {
     return all.stream()
-        .filter(
-            series ->
-                IntStream.range(1, series.size())
-                    .anyMatch(i -> step.test(series.get(i - 1), series.get(i))))
+        .filter(series ->
+            IntStream.range(1, series.size())
+                .anyMatch(i -> step.test(series.get(i - 1), series.get(i))))
         .count();
   }
 }

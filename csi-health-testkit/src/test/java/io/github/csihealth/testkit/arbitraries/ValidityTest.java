@@ -102,12 +102,11 @@ class ValidityTest {
       // By design, an update may also report unknown statuses, and too many conditions.
       var editedLists =
           volumeUpdates(volumeStatuses())
-              .map(
-                  update ->
-                      update.reported().stream()
-                          .filter(c -> c.isKnown())
-                          .limit(MAX_CONDITIONS)
-                          .toList());
+              .map(update ->
+                  update.reported().stream()
+                      .filter(c -> c.isKnown())
+                      .limit(MAX_CONDITIONS)
+                      .toList());
       assertSeparates(
           Arbitraries.oneOf(volumeConditionLists(), editedLists),
           invalidVolumeConditionLists(),
@@ -115,9 +114,8 @@ class ValidityTest {
             JsonNode patch =
                 JSON.valueToTree(
                     Map.of("status", Map.of("healthStatus", Map.of("healthConditions", list))));
-            return succeeds(
-                () ->
-                    server.patchStatus("persistentvolumeclaims", "shop", "data", patch.toString()));
+            return succeeds(() ->
+                server.patchStatus("persistentvolumeclaims", "shop", "data", patch.toString()));
           });
     }
   }
@@ -219,10 +217,9 @@ class ValidityTest {
   private static boolean isValid(HealthReport<?> report) {
     return report.problems().isEmpty()
         && report.conditions().stream()
-            .allMatch(
-                c ->
-                    c.reason().length() <= CSI_MAX_BYTES
-                        && c.message().getBytes(UTF_8).length <= CSI_MAX_BYTES);
+            .allMatch(c ->
+                c.reason().length() <= CSI_MAX_BYTES
+                    && c.message().getBytes(UTF_8).length <= CSI_MAX_BYTES);
   }
 
   /** Patches the status in, because {@code create} does not validate health. */

@@ -153,7 +153,8 @@ class ServerAssertTest {
     server.create(
         """
         {"kind": "Event", "metadata": {"name": "e"}, "reason": "Bound",
-         "involvedObject": {"name": "system:monitor"}}""");
+         "involvedObject": {"name": "system:monitor"}}\
+        """);
 
     assertThat(server).hasEvent("default", "system:monitor", "Bound");
     assertThatThrownBy(() -> assertThat(server).hasEvent("default", "system", "Bound"))
@@ -187,10 +188,9 @@ class ServerAssertTest {
         .hasMessageContaining("empty");
     assertThatThrownBy(() -> assertThat(server).satisfies(new Condition<>(api -> false, "empty")))
         .hasMessageContaining("empty");
-    assertThatThrownBy(
-            () ->
-                assertThat(server)
-                    .satisfies(api -> assertThat(api.claim("shop", "data")).isUnhealthy()))
+    assertThatThrownBy(() ->
+            assertThat(server)
+                .satisfies(api -> assertThat(api.claim("shop", "data")).isUnhealthy()))
         .hasMessageContaining("shop/data to be UNHEALTHY");
   }
 

@@ -95,12 +95,11 @@ class LiveClusterTest {
   @Test
   void otherThreadsNeverSeeHalfAStep() {
     var steps =
-        CompletableFuture.runAsync(
-            () -> {
-              for (int i = 0; i < 300; i++) {
-                cluster.recreate(KEY, List.of());
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          for (int i = 0; i < 300; i++) {
+            cluster.recreate(KEY, List.of());
+          }
+        });
     while (!steps.isDone()) {
       assertThat(cluster.server().list(CLAIMS)).hasSize(4);
     }
@@ -164,8 +163,9 @@ class LiveClusterTest {
             "",
             nameIn(VOLUMES),
             """
-        {"metadata": {"labels": {"csihealth.github.io/replaced": "true", "tier": "gold"}},
-         "spec": {"persistentVolumeReclaimPolicy": "Retain"}}""");
+            {"metadata": {"labels": {"csihealth.github.io/replaced": "true", "tier": "gold"}},
+             "spec": {"persistentVolumeReclaimPolicy": "Retain"}}\
+            """);
     cluster.startMonitor();
 
     cluster.recreate(KEY, List.of());

@@ -574,9 +574,8 @@ class BrokenDriversTest {
     return health(
         /* volumeId= */ "",
         storage.getBackendHealthList().stream()
-            .map(
-                backend ->
-                    entry(backend.getStatusValue(), backend.getReason(), backend.getMessage()))
+            .map(backend ->
+                entry(backend.getStatusValue(), backend.getReason(), backend.getMessage()))
             .toArray(VolumeHealthEntry[]::new));
   }
 

@@ -45,10 +45,9 @@ class CleanUpTest {
     assertThat(conformance.faults(driver).run())
         .filteredOn(result -> result.verdict() != Verdict.PASS)
         .singleElement()
-        .satisfies(
-            result -> {
-              assertThat(result.verdict()).isEqualTo(Verdict.WARN);
-              assertThat(result.detail()).containsOnlyOnce(detail);
-            });
+        .satisfies(result -> {
+          assertThat(result.verdict()).isEqualTo(Verdict.WARN);
+          assertThat(result.detail()).containsOnlyOnce(detail);
+        });
   }
 }

@@ -46,11 +46,10 @@ class CoarseInjectorsTest {
     assertThat(notPassed)
         .anyMatch(result -> result.rule().endsWith(KEEPS_VOLUMES_APART))
         .noneMatch(result -> result.rule().endsWith(SURVIVES_AN_OUTAGE))
-        .allSatisfy(
-            result -> {
-              assertThat(result.verdict()).isEqualTo(verdict);
-              assertThat(result.detail()).contains(cause, "FaultInjector");
-            });
+        .allSatisfy(result -> {
+          assertThat(result.verdict()).isEqualTo(verdict);
+          assertThat(result.detail()).contains(cause, "FaultInjector");
+        });
     assertThat(run.viewsThatMissedAChange())
         .as("later rules still wait for a slow driver")
         .isEmpty();

@@ -100,10 +100,9 @@ class DriverConformanceTestTest {
   void aSuiteThatCannotCheckTheDriverFails() throws Exception {
     assertThat(TestOutcomes.run(tests.rules(entries -> {})).failures().values())
         .as("the volume does not exist")
-        .anyMatch(
-            outcome ->
-                outcome instanceof AssertionFailedError
-                    && outcome.getMessage().contains("no volume vol-1"));
+        .anyMatch(outcome ->
+            outcome instanceof AssertionFailedError
+                && outcome.getMessage().contains("no volume vol-1"));
     fake.stop();
     TestOutcomes withoutADriver = TestOutcomes.run(tests.rules(entries -> {}));
     assertThat(withoutADriver.passed()).isEmpty();

@@ -38,14 +38,13 @@ class HonestDriversTest {
   @Execution(ExecutionMode.SAME_THREAD)
   Stream<DynamicTest> honestDriversPass() {
     return RPCS.stream()
-        .map(
-            rpc ->
-                DynamicTest.dynamicTest(
-                    rpc.toString(),
-                    () -> {
-                      assertMayFailWithAnyErrorButNotFound(rpc);
-                      assertMayRepeatTheLastKnownHealth(rpc);
-                    }));
+        .map(rpc ->
+            DynamicTest.dynamicTest(
+                rpc.toString(),
+                () -> {
+                  assertMayFailWithAnyErrorButNotFound(rpc);
+                  assertMayRepeatTheLastKnownHealth(rpc);
+                }));
   }
 
   private void assertMayFailWithAnyErrorButNotFound(HealthView rpc) {

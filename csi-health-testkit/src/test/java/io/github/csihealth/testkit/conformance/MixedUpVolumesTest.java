@@ -136,10 +136,9 @@ class MixedUpVolumesTest implements FaultInjector {
   @Test
   void anErrorContradictsNothing() {
     var fails =
-        replacingGetOfB(
-            () -> {
-              throw Status.UNAVAILABLE.asRuntimeException();
-            });
+        replacingGetOfB(() -> {
+          throw Status.UNAVAILABLE.asRuntimeException();
+        });
 
     assertThat(checkVolumesAreKeptApart(HealthCall.GET, fails).verdict()).isEqualTo(Verdict.WARN);
   }
@@ -159,14 +158,12 @@ class MixedUpVolumesTest implements FaultInjector {
     // The suite calls Get and the list in turn. Volume b really fails after the first list, so the
     // second list agrees with Get.
     var failsAgain =
-        replacingGetOfB(
-            () -> {
-              if (fake.calls(LIST_VOLUME_HEALTH) > 0) {
-                fake.setHealth(
-                    "b", FAULTY_B.getHealthStatusesList().toArray(VolumeHealthEntry[]::new));
-              }
-              return FAULTY_B;
-            });
+        replacingGetOfB(() -> {
+          if (fake.calls(LIST_VOLUME_HEALTH) > 0) {
+            fake.setHealth("b", FAULTY_B.getHealthStatusesList().toArray(VolumeHealthEntry[]::new));
+          }
+          return FAULTY_B;
+        });
 
     assertThat(checkVolumesAreKeptApart(HealthCall.GET, failsAgain).verdict())
         .isEqualTo(Verdict.WARN);

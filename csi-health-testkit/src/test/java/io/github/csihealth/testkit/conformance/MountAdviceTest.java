@@ -64,11 +64,10 @@ class MountAdviceTest {
       throws IOException {
     var health =
         HealthService.on(task -> new Thread(task).start())
-            .nodeVolumes(
-                request ->
-                    driver.volumes.contains(request.volumeId())
-                        ? mounts.get(request)
-                        : Optional.empty());
+            .nodeVolumes(request ->
+                driver.volumes.contains(request.volumeId())
+                    ? mounts.get(request)
+                    : Optional.empty());
     var endpoint = UnixEndpoint.parse(temp.resolve("csi.sock").toString());
     try (var server =
             UnixServer.builder(endpoint)
@@ -90,10 +89,9 @@ class MountAdviceTest {
       assertThat(results)
           .filteredOn(result -> result.verdict() != Verdict.PASS)
           .isNotEmpty()
-          .allSatisfy(
-              result ->
-                  assertThat(result.toString())
-                      .contains("mount checks need real mounts", "Bind-mount"));
+          .allSatisfy(result ->
+              assertThat(result.toString())
+                  .contains("mount checks need real mounts", "Bind-mount"));
     }
   }
 }

@@ -47,12 +47,11 @@ class SetupTest {
         .filteredOn(result -> result.verdict() != Verdict.SKIPPED)
         .as("the two rules about outages")
         .hasSize(2)
-        .allSatisfy(
-            result -> {
-              assertThat(result.verdict()).isEqualTo(Verdict.NOT_ENABLED);
-              assertThat(result.rule()).startsWith("NodeGetStorageHealth");
-              assertThat(result.detail()).contains("disconnectBackend", "--inject-outages");
-            });
+        .allSatisfy(result -> {
+          assertThat(result.verdict()).isEqualTo(Verdict.NOT_ENABLED);
+          assertThat(result.rule()).startsWith("NodeGetStorageHealth");
+          assertThat(result.detail()).contains("disconnectBackend", "--inject-outages");
+        });
   }
 
   @Test

@@ -81,7 +81,8 @@ class BrokenWritersTest {
               now:    2026-01-01T00:10:00.250Z
               patch:  none
               result: [] without a time
-            Handle this case too: the pod is Pending, as after a failed mount.""");
+            Handle this case too: the pod is Pending, as after a failed mount.\
+            """);
   }
 
   @Test
@@ -98,11 +99,10 @@ class BrokenWritersTest {
     Writer applies =
         (node, driver, report, now) ->
             mergeByName(node, driver, report, now)
-                .map(
-                    patch ->
-                        new HealthPatch(
-                            patch.path() + "?fieldManager=mine",
-                            patch.body().replace(", \"$patch\": \"delete\"", "")));
+                .map(patch ->
+                    new HealthPatch(
+                        patch.path() + "?fieldManager=mine",
+                        patch.body().replace(", \"$patch\": \"delete\"", "")));
 
     var outcomes = runOnCsiNodes(applies, "application/apply-patch+yaml", DEFAULTS);
 

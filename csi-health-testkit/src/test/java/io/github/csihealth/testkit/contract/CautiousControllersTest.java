@@ -73,20 +73,19 @@ class CautiousControllersTest {
   }
 
   private static ControllerUnderTest exitingAfterTenFailures(ContractEnvironment env) {
-    return ControllerUnderTest.loop(
-        () -> {
-          var controller = PlainController.listing(env);
-          int failures = 0;
-          while (failures < 10) {
-            try {
-              controller.poll();
-              failures = 0;
-            } catch (StatusRuntimeException e) {
-              failures++;
-            }
-            Thread.sleep(POLL_INTERVAL_MILLIS);
-          }
-        });
+    return ControllerUnderTest.loop(() -> {
+      var controller = PlainController.listing(env);
+      int failures = 0;
+      while (failures < 10) {
+        try {
+          controller.poll();
+          failures = 0;
+        } catch (StatusRuntimeException e) {
+          failures++;
+        }
+        Thread.sleep(POLL_INTERVAL_MILLIS);
+      }
+    });
   }
 
   private static Starter backingOffUpTo(Duration cap) {
@@ -111,13 +110,12 @@ class CautiousControllersTest {
           var controller = PlainController.listing(env);
           var poller = HealthPoller.on(env.driverChannel());
           var backoff = new Backoff(Duration.ofHours(2));
-          return ControllerUnderTest.stepped(
-              () -> {
-                if (backoff.isPausedAt(env.clock().instant())) {
-                  var unused = poller.poll(List.of(), List.of()); // It polls, but writes nothing.
-                }
-                backoff.poll(controller, env.clock().instant());
-              });
+          return ControllerUnderTest.stepped(() -> {
+            if (backoff.isPausedAt(env.clock().instant())) {
+              var unused = poller.poll(List.of(), List.of()); // It polls, but writes nothing.
+            }
+            backoff.poll(controller, env.clock().instant());
+          });
         };
 
     contract.open(holding);
@@ -141,19 +139,18 @@ class CautiousControllersTest {
           var controller = PlainController.listing(env);
           var steps = new AtomicInteger();
           var nextPoll = new AtomicReference<>(Instant.MIN);
-          return ControllerUnderTest.stepped(
-              () -> {
-                // An idle step neither polls nor reads the clock.
-                boolean isIdleStep = steps.incrementAndGet() % 2 == 0;
-                if (isIdleStep || env.clock().instant().isBefore(nextPoll.get())) {
-                  return;
-                }
-                try {
-                  controller.poll();
-                } catch (StatusRuntimeException e) {
-                  nextPoll.set(env.clock().instant().plus(Duration.ofDays(1)));
-                }
-              });
+          return ControllerUnderTest.stepped(() -> {
+            // An idle step neither polls nor reads the clock.
+            boolean isIdleStep = steps.incrementAndGet() % 2 == 0;
+            if (isIdleStep || env.clock().instant().isBefore(nextPoll.get())) {
+              return;
+            }
+            try {
+              controller.poll();
+            } catch (StatusRuntimeException e) {
+              nextPoll.set(env.clock().instant().plus(Duration.ofDays(1)));
+            }
+          });
         };
 
     contract.open(pausing);
@@ -213,19 +210,18 @@ class CautiousControllersTest {
     Duration sixTimeouts = TIMEOUT.multipliedBy(6);
     Starter pausing =
         env ->
-            ControllerUnderTest.loop(
-                () -> {
+            ControllerUnderTest.loop(() -> {
+              while (true) {
+                try (var controller = PlainController.listing(env)) {
                   while (true) {
-                    try (var controller = PlainController.listing(env)) {
-                      while (true) {
-                        controller.poll();
-                        Thread.sleep(POLL_INTERVAL_MILLIS);
-                      }
-                    } catch (StatusRuntimeException e) {
-                      Thread.sleep(sixTimeouts.toMillis());
-                    }
+                    controller.poll();
+                    Thread.sleep(POLL_INTERVAL_MILLIS);
                   }
-                });
+                } catch (StatusRuntimeException e) {
+                  Thread.sleep(sixTimeouts.toMillis());
+                }
+              }
+            });
 
     contract.open(pausing);
 

@@ -55,15 +55,14 @@ class ControllerRunnerTest {
 
   private void start(Duration timeout, ControllerUnderTest.Action inEachPoll) throws Exception {
     var controller =
-        ControllerUnderTest.stepped(
-            () -> {
-              if (isIdle.getAsBoolean()) {
-                return;
-              }
-              polls.add(env.clock().instant());
-              env.vendorHealth(); // The runner counts this call as a poll.
-              inEachPoll.run();
-            });
+        ControllerUnderTest.stepped(() -> {
+          if (isIdle.getAsBoolean()) {
+            return;
+          }
+          polls.add(env.clock().instant());
+          env.vendorHealth(); // The runner counts this call as a poll.
+          inEachPoll.run();
+        });
     runner = new ControllerRunner(env, () -> controller, timeout);
     runner.start(REPORTS_ARE_STORED);
   }

@@ -12,12 +12,11 @@ class ControllerUnderTestTest {
   void aPollThatReturnsEndsACrash() throws Exception {
     var polls = new AtomicInteger();
     var controller =
-        ControllerUnderTest.stepped(
-            () -> {
-              if (polls.incrementAndGet() == 1) {
-                throw new IOException("outage");
-              }
-            });
+        ControllerUnderTest.stepped(() -> {
+          if (polls.incrementAndGet() == 1) {
+            throw new IOException("outage");
+          }
+        });
 
     controller.step();
     assertThat(controller.crash()).isPresent();

@@ -132,10 +132,9 @@ class CorrectControllersTest {
       })
   void listingOnlyInSomePollsPasses(int pollsPerList) throws Exception {
     var habits = new Habits(IN_EACH_POLL, LIST, WAITS_FOR_NEXT_POLL, STORED_STATUS);
-    contract.open(
-        env ->
-            ControllerUnderTest.stepped(
-                new CorrectController(env, habits).listingOnceIn(pollsPerList)::poll));
+    contract.open(env ->
+        ControllerUnderTest.stepped(
+            new CorrectController(env, habits).listingOnceIn(pollsPerList)::poll));
 
     contract.assertPasses(FAILED_RPCS_CLEAR_NOTHING, ONE_ABSENCE_IS_NO_RECOVERY);
   }

@@ -26,28 +26,21 @@ class EngineContractTest extends ControllerContract {
   protected ControllerUnderTest start(ContractEnvironment env) {
     var controller = ClaimHealthController.builder(env.driverName()).eventHistory(false).build();
     var poller = HealthPoller.on(env.driverChannel());
-    return ControllerUnderTest.stepped(
-        () -> {
-          controller.observeAll(
-              Claim.parseList(env.server().list("persistentvolumeclaims").toString()),
-              PersistentVolume.parseList(env.server().list("persistentvolumes").toString()));
-          controller.report(
-              poller.poll(controller.volumes(), controller.unhealthyVolumes()),
-              env.clock().instant());
-          controller.sendDue(
-              request -> {
-                var response =
-                    ApiRequests.send(
-                        env,
-                        request.method(),
-                        request.path(),
-                        request.contentType(),
-                        request.body());
-                return new ApiAnswer(
-                    response.statusCode(), /* headers= */ Map.of(), response.body());
-              },
-              env.clock()::instant);
-        });
+    return ControllerUnderTest.stepped(() -> {
+      controller.observeAll(
+          Claim.parseList(env.server().list("persistentvolumeclaims").toString()),
+          PersistentVolume.parseList(env.server().list("persistentvolumes").toString()));
+      controller.report(
+          poller.poll(controller.volumes(), controller.unhealthyVolumes()), env.clock().instant());
+      controller.sendDue(
+          request -> {
+            var response =
+                ApiRequests.send(
+                    env, request.method(), request.path(), request.contentType(), request.body());
+            return new ApiAnswer(response.statusCode(), /* headers= */ Map.of(), response.body());
+          },
+          env.clock()::instant);
+    });
   }
 
   @Override

@@ -102,13 +102,12 @@ class FailureAdviceTest {
   void harmlessRejectionsAreLeftOut() throws Exception {
     String lease = "/apis/coordination.k8s.io/v1/namespaces/a/leases/b";
     String reviews = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
-    contract.open(
-        env -> {
-          ApiRequests.get(env, lease);
-          ApiRequests.send(env, "POST", reviews, "application/json", "{}");
-          ApiRequests.get(env, "/api/v1/pvcs"); // All three are rejected. Only this is a mistake.
-          return PlainController.listing(env, NEVER_WRITES).stepped();
-        });
+    contract.open(env -> {
+      ApiRequests.get(env, lease);
+      ApiRequests.send(env, "POST", reviews, "application/json", "{}");
+      ApiRequests.get(env, "/api/v1/pvcs"); // All three are rejected. Only this is a mistake.
+      return PlainController.listing(env, NEVER_WRITES).stepped();
+    });
     assertThatThrownBy(() -> contract.check(NEVER_WRITES.rule))
         .hasMessageContaining("GET /api/v1/pvcs -> 404")
         .hasMessageNotContainingAny(lease, reviews);

@@ -36,21 +36,19 @@ class LateControllersTest {
   private void openWritingEvery(Duration interval, Meanwhile meanwhile) throws Exception {
     options.timeout(Duration.ofSeconds(1));
     var nextWrites = new AtomicReference<>(Instant.MIN);
-    contract.open(
-        env -> {
-          var controller = PlainController.listing(env);
-          var poller = HealthPoller.on(env.driverChannel());
-          return ControllerUnderTest.stepped(
-              () -> {
-                Instant now = env.clock().instant();
-                if (!now.isBefore(nextWrites.get())) {
-                  nextWrites.set(now.plus(interval));
-                  controller.poll();
-                } else if (meanwhile == Meanwhile.POLLS) {
-                  var unused = poller.poll(List.of(), List.of());
-                }
-              });
-        });
+    contract.open(env -> {
+      var controller = PlainController.listing(env);
+      var poller = HealthPoller.on(env.driverChannel());
+      return ControllerUnderTest.stepped(() -> {
+        Instant now = env.clock().instant();
+        if (!now.isBefore(nextWrites.get())) {
+          nextWrites.set(now.plus(interval));
+          controller.poll();
+        } else if (meanwhile == Meanwhile.POLLS) {
+          var unused = poller.poll(List.of(), List.of());
+        }
+      });
+    });
   }
 
   @Test
@@ -77,17 +75,15 @@ class LateControllersTest {
     var intervals = new TreeSet<Duration>();
     options.timeout(Duration.ofSeconds(1));
     options.disable(DRIVERS_WITHOUT_LIST_ARE_POLLED, HUNG_RPCS_TIME_OUT); // Fewer outages.
-    contract.open(
-        env -> {
-          var controller = PlainController.listing(env);
-          var lastPoll = new AtomicReference<>(env.clock().instant());
-          return ControllerUnderTest.stepped(
-              () -> {
-                Instant now = env.clock().instant();
-                intervals.add(Duration.between(lastPoll.getAndSet(now), now));
-                controller.poll();
-              });
-        });
+    contract.open(env -> {
+      var controller = PlainController.listing(env);
+      var lastPoll = new AtomicReference<>(env.clock().instant());
+      return ControllerUnderTest.stepped(() -> {
+        Instant now = env.clock().instant();
+        intervals.add(Duration.between(lastPoll.getAndSet(now), now));
+        controller.poll();
+      });
+    });
 
     contract.assertPasses(DRIVER_OUTAGES_ARE_SURVIVED);
 

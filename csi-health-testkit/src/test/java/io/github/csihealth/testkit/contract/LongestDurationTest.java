@@ -99,9 +99,8 @@ class LongestDurationTest {
   @TestFactory
   Stream<DynamicTest> eachMethodHandlesTheLongestDuration() {
     return checksByMethod().entrySet().stream()
-        .map(
-            row ->
-                dynamicTest(row.getKey(), () -> assertTimeoutPreemptively(HANG, row.getValue())));
+        .map(row ->
+            dynamicTest(row.getKey(), () -> assertTimeoutPreemptively(HANG, row.getValue())));
   }
 
   private void clockRejectsItAndStillWorks() {

@@ -265,8 +265,9 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
     String version = Json.metadata(object, "resourceVersion");
     if (usesJsonPatch) {
       return """
-          [{"op": "test", "path": "/metadata/resourceVersion", "value": "%s"},
-           {"op": "add", "path": "/status/%s", "value": %s}]"""
+      [{"op": "test", "path": "/metadata/resourceVersion", "value": "%s"},
+       {"op": "add", "path": "/status/%s", "value": %s}]\
+      """
           .formatted(version, field, entries);
     }
     ObjectNode patch = Json.object();

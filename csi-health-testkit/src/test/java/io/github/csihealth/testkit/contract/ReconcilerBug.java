@@ -139,10 +139,8 @@ enum ReconcilerBug {
               correct);
       case COMPARES_REASONS_BY_IDENTITY ->
           report.conditions().stream()
-                  .allMatch(
-                      each ->
-                          stored.conditions().stream()
-                              .anyMatch(old -> old.reason() == each.reason()))
+                  .allMatch(each ->
+                      stored.conditions().stream().anyMatch(old -> old.reason() == each.reason()))
               ? correct
               : correct.since(now);
       case TRIMS_MESSAGES -> withMessages(String::strip, correct);

@@ -58,33 +58,31 @@ class ReplayTest {
   private static ControllerUnderTest givingUpOnSharedPvcs(ContractEnvironment env) {
     var rest = new Rest(env.server());
     var abandoned = new HashSet<String>();
-    return ControllerUnderTest.stepped(
-        () -> {
-          var health = env.vendorHealth();
-          Instant now = env.clock().instant();
-          var volumes =
-              env.server().list("persistentvolumes").stream().map(PersistentVolume::parse).toList();
-          for (String json : env.server().list("persistentvolumeclaims")) {
-            Claim claim = Claim.parse(json);
-            for (PersistentVolume volume : volumes) {
-              if (!volume.isBoundTo(claim) || abandoned.contains(claim.uid())) {
-                continue;
-              }
-              var stored = claim.healthIn(HealthPlace.STATUS);
-              var report =
-                  VolumeHealthReport.of(health.getOrDefault(volume.volumeHandle(), List.of()));
-              var next = HealthReconciler.reconcile(stored, report, now);
-              var patch = HealthPatch.ofClaim(claim, next, V1_37);
-              if (next.equals(stored)) {
-                continue;
-              }
-              int code = rest.patch(patch.path(), Rest.MERGE, patch.body()).code();
-              if (code != 200 && claim.name().equals("b") && json.contains("ReadWriteMany")) {
-                abandoned.add(claim.uid());
-              }
-            }
+    return ControllerUnderTest.stepped(() -> {
+      var health = env.vendorHealth();
+      Instant now = env.clock().instant();
+      var volumes =
+          env.server().list("persistentvolumes").stream().map(PersistentVolume::parse).toList();
+      for (String json : env.server().list("persistentvolumeclaims")) {
+        Claim claim = Claim.parse(json);
+        for (PersistentVolume volume : volumes) {
+          if (!volume.isBoundTo(claim) || abandoned.contains(claim.uid())) {
+            continue;
           }
-        });
+          var stored = claim.healthIn(HealthPlace.STATUS);
+          var report = VolumeHealthReport.of(health.getOrDefault(volume.volumeHandle(), List.of()));
+          var next = HealthReconciler.reconcile(stored, report, now);
+          var patch = HealthPatch.ofClaim(claim, next, V1_37);
+          if (next.equals(stored)) {
+            continue;
+          }
+          int code = rest.patch(patch.path(), Rest.MERGE, patch.body()).code();
+          if (code != 200 && claim.name().equals("b") && json.contains("ReadWriteMany")) {
+            abandoned.add(claim.uid());
+          }
+        }
+      }
+    });
   }
 
   private static String shrunkHistoryFrom(long seed) {

@@ -38,11 +38,10 @@ class ScenariosTest {
       assertThat(
               Scenarios.of(rule, possible, maxPerReport).stream()
                   .flatMap(history -> history.steps().stream()))
-          .allSatisfy(
-              step ->
-                  assertThat(Conditions.keys(step.report()))
-                      .hasSizeLessThanOrEqualTo(maxPerReport)
-                      .isSubsetOf(Conditions.keys(possible)));
+          .allSatisfy(step ->
+              assertThat(Conditions.keys(step.report()))
+                  .hasSizeLessThanOrEqualTo(maxPerReport)
+                  .isSubsetOf(Conditions.keys(possible)));
     }
   }
 }

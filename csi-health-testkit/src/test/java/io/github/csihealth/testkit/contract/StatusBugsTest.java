@@ -108,14 +108,12 @@ class StatusBugsTest {
         new VolumeHealthCondition(DEGRADED, "Slow", ""),
         new VolumeHealthCondition(DEGRADED, "PathDown", ""));
     var changedUids = new HashSet<String>();
-    openWith(
-        (uid, stored, next) -> {
-          boolean isChangeOfFault =
-              !stored.isHealthy() && !next.isHealthy() && !next.equals(stored);
-          // The first change of each PVC is only recorded.
-          boolean isLaterChange = isChangeOfFault && !changedUids.add(uid);
-          return isLaterChange ? Mistake.KEEPS_THE_TIME : Mistake.NONE;
-        });
+    openWith((uid, stored, next) -> {
+      boolean isChangeOfFault = !stored.isHealthy() && !next.isHealthy() && !next.equals(stored);
+      // The first change of each PVC is only recorded.
+      boolean isLaterChange = isChangeOfFault && !changedUids.add(uid);
+      return isLaterChange ? Mistake.KEEPS_THE_TIME : Mistake.NONE;
+    });
 
     assertThatThrownBy(() -> contract.check(TRANSITIONS_MOVE_THE_TIME))
         .hasMessageStartingWith("TRANSITIONS_MOVE_THE_TIME is violated");

@@ -48,18 +48,17 @@ class UnusableControllersTest {
       throws Exception {
     Path hasPrinted = folder.resolve("has-printed");
     options.timeout(Duration.ofMillis(500));
-    contract.open(
-        env -> {
-          var shell =
-              ControllerUnderTest.process(
-                  "sh",
-                  "-c",
-                  "echo connecting to $0; touch \"$1\"; exec sleep 600",
-                  "--csi-address=" + env.driverAddress(),
-                  hasPrinted.toString());
-          eventually("the shell prints its line", () -> Files.exists(hasPrinted));
-          return shell;
-        });
+    contract.open(env -> {
+      var shell =
+          ControllerUnderTest.process(
+              "sh",
+              "-c",
+              "echo connecting to $0; touch \"$1\"; exec sleep 600",
+              "--csi-address=" + env.driverAddress(),
+              hasPrinted.toString());
+      eventually("the shell prints its line", () -> Files.exists(hasPrinted));
+      return shell;
+    });
     assertFailsOnce("connecting to --csi-address=unix:///");
   }
 
@@ -72,15 +71,13 @@ class UnusableControllersTest {
 
   private void openControllerThatPatchesAs(String contentType) throws Exception {
     options.timeout(Duration.ofSeconds(1));
-    contract.open(
-        env ->
-            ControllerUnderTest.stepped(
-                () -> {
-                  // These two calls make the step count as a poll on the simulated clock.
-                  var unused = env.clock().instant();
-                  env.vendorHealth();
-                  ApiRequests.send(env, "PATCH", STATUS_OF_A_PVC, contentType, "{}");
-                }));
+    contract.open(env ->
+        ControllerUnderTest.stepped(() -> {
+          // These two calls make the step count as a poll on the simulated clock.
+          var unused = env.clock().instant();
+          env.vendorHealth();
+          ApiRequests.send(env, "PATCH", STATUS_OF_A_PVC, contentType, "{}");
+        }));
   }
 
   /**

@@ -156,10 +156,9 @@ class CsiHealthExtensionTest {
     listener
         .getSummary()
         .getFailures()
-        .forEach(
-            failure -> {
-              throw new AssertionError(failure.getException());
-            });
+        .forEach(failure -> {
+          throw new AssertionError(failure.getException());
+        });
     return listener.getSummary().getTestsSucceededCount();
   }
 }

@@ -76,12 +76,11 @@ class NoFaultVanishesInTheKubeletTest {
     var sharesKubelet = FakeKubelet.of("node-a", shares.channel(), server);
     var problems = new ArrayList<Problem>();
     List<String> warnings =
-        LoggedWarnings.during(
-            () -> {
-              assertThat(sharesKubelet.poll()).isEmpty();
-              problems.addAll(FakeKubelet.of("node-a", disks.channel(), server).poll());
-              assertThat(sharesKubelet.poll()).isEmpty();
-            });
+        LoggedWarnings.during(() -> {
+          assertThat(sharesKubelet.poll()).isEmpty();
+          problems.addAll(FakeKubelet.of("node-a", disks.channel(), server).poll());
+          assertThat(sharesKubelet.poll()).isEmpty();
+        });
     assertThat(warnings).isEmpty();
     return problems;
   }

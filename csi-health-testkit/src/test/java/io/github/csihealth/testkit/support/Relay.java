@@ -52,14 +52,13 @@ public final class Relay implements AutoCloseable {
 
   private static void runInBackground(Work work) {
     var thread =
-        new Thread(
-            () -> {
-              try {
-                work.run();
-              } catch (IOException e) {
-                // One side has closed the connection.
-              }
-            });
+        new Thread(() -> {
+          try {
+            work.run();
+          } catch (IOException e) {
+            // One side has closed the connection.
+          }
+        });
     thread.setDaemon(true);
     thread.start();
   }

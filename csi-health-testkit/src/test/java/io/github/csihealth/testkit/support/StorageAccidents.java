@@ -349,9 +349,8 @@ public final class StorageAccidents implements AutoCloseable {
   private boolean isWatchCurrent() {
     return server.list(CLAIMS).stream()
         .map(Claim::parse)
-        .allMatch(
-            claim ->
-                controller.watched(claim.namespace(), claim.name()).equals(Optional.of(claim)));
+        .allMatch(claim ->
+            controller.watched(claim.namespace(), claim.name()).equals(Optional.of(claim)));
   }
 
   private void restart() {

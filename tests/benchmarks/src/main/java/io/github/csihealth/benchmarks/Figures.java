@@ -28,14 +28,13 @@ final class Figures {
   private static void print(String figure, Map<String, List<Double>> runs, String baseline) {
     System.out.println(figure + ":");
     List<Double> baselineRuns = runs.get(baseline);
-    runs.forEach(
-        (sidecar, values) -> {
-          double median = Quantiles.median().compute(values);
-          System.out.printf("  %-8s %9.2f", sidecar, median);
-          if (baselineRuns != null) {
-            System.out.printf("  %5.2f times", median / Quantiles.median().compute(baselineRuns));
-          }
-          System.out.println("  " + values.stream().map("%.2f"::formatted).toList());
-        });
+    runs.forEach((sidecar, values) -> {
+      double median = Quantiles.median().compute(values);
+      System.out.printf("  %-8s %9.2f", sidecar, median);
+      if (baselineRuns != null) {
+        System.out.printf("  %5.2f times", median / Quantiles.median().compute(baselineRuns));
+      }
+      System.out.println("  " + values.stream().map("%.2f"::formatted).toList());
+    });
   }
 }

@@ -110,12 +110,11 @@ public final class MonitorBenchmark {
     var firstOnly = new ListOptionsBuilder().withLimit(1L).build();
     return pvcs.withResourceVersion(pvcs.list(firstOnly).getMetadata().getResourceVersion())
         .watch(
-            watcher(
-                claim -> {
-                  if (claim.getStatus().getHealthStatus() != null) {
-                    names.add(claim.getMetadata().getName());
-                  }
-                }));
+            watcher(claim -> {
+              if (claim.getStatus().getHealthStatus() != null) {
+                names.add(claim.getMetadata().getName());
+              }
+            }));
   }
 
   /** Collects the names of the PVCs that have a warning. */

@@ -34,11 +34,10 @@ public final class MountBenchmark {
         paths.size(),
         medianMillis(
             () -> mounts.checkAll(paths).values().stream().allMatch(VolumeHealthReport::isHealthy)),
-        medianMillis(
-            () ->
-                paths.stream()
-                    .map(path -> new HealthRequest("id", path.toString(), "", Map.of()))
-                    .allMatch(request -> mounts.get(request).orElseThrow().isHealthy())),
+        medianMillis(() ->
+            paths.stream()
+                .map(path -> new HealthRequest("id", path.toString(), "", Map.of()))
+                .allMatch(request -> mounts.get(request).orElseThrow().isHealthy())),
         medianMillis(() -> paths.stream().allMatch(MountBenchmark::hasSpace)));
   }
 

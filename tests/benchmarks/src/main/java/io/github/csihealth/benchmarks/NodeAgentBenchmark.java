@@ -104,12 +104,8 @@ public final class NodeAgentBenchmark {
             .withNewSpec()
             .withNodeName(node)
             .addToContainers(containerOf(volumes));
-    volumes.forEach(
-        name ->
-            spec.addNewVolume()
-                .withName(name)
-                .withNewPersistentVolumeClaim(name, false)
-                .endVolume());
+    volumes.forEach(name ->
+        spec.addNewVolume().withName(name).withNewPersistentVolumeClaim(name, false).endVolume());
     var pod = cluster.client.resource(spec.endSpec().build()).create();
     cluster
         .client
@@ -128,14 +124,13 @@ public final class NodeAgentBenchmark {
   /** It mounts the first volume with a subPath. */
   private static Container containerOf(List<String> volumes) {
     var container = new ContainerBuilder().withName("app").withImage("app");
-    volumes.forEach(
-        name ->
-            container
-                .addNewVolumeMount()
-                .withName(name)
-                .withMountPath("/" + name)
-                .withSubPath(name.equals(volumes.get(0)) ? "data" : "")
-                .endVolumeMount());
+    volumes.forEach(name ->
+        container
+            .addNewVolumeMount()
+            .withName(name)
+            .withMountPath("/" + name)
+            .withSubPath(name.equals(volumes.get(0)) ? "data" : "")
+            .endVolumeMount());
     return container.build();
   }
 

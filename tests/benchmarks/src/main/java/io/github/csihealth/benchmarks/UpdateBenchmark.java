@@ -41,12 +41,9 @@ public class UpdateBenchmark {
   /** New strings each time, as they come from a server and from a driver. */
   private List<VolumeHealthCondition> conditions() {
     return IntStream.range(0, conditions)
-        .mapToObj(
-            i ->
-                new VolumeHealthCondition(
-                    VolumeHealthStatusType.DEGRADED,
-                    "ReplicaDown" + i,
-                    i + " of 16 replicas are down"))
+        .mapToObj(i ->
+            new VolumeHealthCondition(
+                VolumeHealthStatusType.DEGRADED, "ReplicaDown" + i, i + " of 16 replicas are down"))
         .toList();
   }
 

@@ -51,11 +51,10 @@ public final class CheckJarsMojo extends AbstractMojo {
     Map<String, String> withoutTestkit = runtimeJarsWithout("csi-health-testkit"::equals);
 
     verify(!withSdk.equals(withoutSdk), "The project has no module of the SDK at run time.");
-    withoutSdk.forEach(
-        (jar, before) -> {
-          String after = withSdk.getOrDefault(jar, before);
-          verify(!isLower(after, before), "The SDK lowers %s from %s to %s.", jar, before, after);
-        });
+    withoutSdk.forEach((jar, before) -> {
+      String after = withSdk.getOrDefault(jar, before);
+      verify(!isLower(after, before), "The SDK lowers %s from %s to %s.", jar, before, after);
+    });
     var changes = Maps.difference(withoutTestkit, withSdk);
     verify(changes.areEqual(), "The runtime jars without and with the testkit are %s", changes);
   }

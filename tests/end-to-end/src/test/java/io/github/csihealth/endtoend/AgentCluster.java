@@ -102,10 +102,9 @@ final class AgentCluster implements AutoCloseable {
         pod,
         now ->
             now.getStatus().getContainerStatuses().stream()
-                .allMatch(
-                    status ->
-                        status.getState().getRunning() != null
-                            && !status.getContainerID().equals(before)));
+                .allMatch(status ->
+                    status.getState().getRunning() != null
+                        && !status.getContainerID().equals(before)));
   }
 
   @Override

@@ -61,12 +61,11 @@ final class AgentPod extends MonitoredPod {
   /** The labels of each condition of a volume. */
   Set<Map<String, String>> conditions() {
     return series("volume_status")
-        .map(
-            line ->
-                LABEL
-                    .matcher(line)
-                    .results()
-                    .collect(Collectors.toMap(label -> label.group(1), label -> label.group(2))))
+        .map(line ->
+            LABEL
+                .matcher(line)
+                .results()
+                .collect(Collectors.toMap(label -> label.group(1), label -> label.group(2))))
         .collect(Collectors.toSet());
   }
 

@@ -52,30 +52,30 @@ class BrokenMountsTestPlan {
       delimiter = '|',
       textBlock =
           """
-      # setup | fault | reason | repair
-      disk v ext4 errors=remount-ro | exhaust_pool v | FilesystemReadOnly | repair v
-      disk v ext4 | shut_down v | FilesystemShutDown | repair v
-      disk v ext4 errors=continue | ext4_error v | FilesystemErrors | repair v
-      disk v ext4 | fill v | VolumeFull | rm v/filler; sync -f v
-      disk v xfs | fill v | VolumeFull | rm v/filler; repair v
-      disk v btrfs | fill v | VolumeFull | rm v/filler; sync -f v
-      disk v xfs | shut_down v | FilesystemUnreadable | repair v
-      disk v btrfs | exhaust_pool v | FilesystemReadOnly | repair v
-      disk v btrfs; bind v reader ro | exhaust_pool v | FilesystemReadOnly | umount reader; repair v
-      disk a ext4; bind a v | shut_down a | FilesystemShutDown | umount v; repair a; bind a v
-      fuse v | kill_daemon v | MountDisconnected | umount v; fuse v
-      disk a ext4; overlay a v | shut_down a | FilesystemShutDown | umount v; repair a; overlay a v
-      mirror v | truncate --size=0 v.2 | RaidDegraded | umount v; memory v
-      fuse v | signal STOP v | MountUnresponsive | signal CONT v
-      memory v | failing_fuse v ESTALE | MountStale | umount -cil v
-      memory v | failing_fuse v EHOSTDOWN | MountDisconnected | umount -cil v
-      bind a v | rmdir a | MountSourceDeleted | umount v; bind a v
-      disk v ext4 | umount v | MountMissing | mount v.pool/image v
-      device d image 32M; format d v | resize d image 0 | BlockDeviceMissing | umount v; disk v ext4
-      device v image | umount v | BlockDeviceMissing | mount --bind "$(<v.loop)" v
-      device v image | resize v image 0 | BlockDeviceMissing | resize v image 1M
-      disk a xfs; device v a/image | shut_down a | BlockDeviceUnreadable | detach v; device v image
-      """)
+          # setup | fault | reason | repair
+          disk v ext4 errors=remount-ro | exhaust_pool v | FilesystemReadOnly | repair v
+          disk v ext4 | shut_down v | FilesystemShutDown | repair v
+          disk v ext4 errors=continue | ext4_error v | FilesystemErrors | repair v
+          disk v ext4 | fill v | VolumeFull | rm v/filler; sync -f v
+          disk v xfs | fill v | VolumeFull | rm v/filler; repair v
+          disk v btrfs | fill v | VolumeFull | rm v/filler; sync -f v
+          disk v xfs | shut_down v | FilesystemUnreadable | repair v
+          disk v btrfs | exhaust_pool v | FilesystemReadOnly | repair v
+          disk v btrfs; bind v reader ro | exhaust_pool v | FilesystemReadOnly | umount reader; repair v
+          disk a ext4; bind a v | shut_down a | FilesystemShutDown | umount v; repair a; bind a v
+          fuse v | kill_daemon v | MountDisconnected | umount v; fuse v
+          disk a ext4; overlay a v | shut_down a | FilesystemShutDown | umount v; repair a; overlay a v
+          mirror v | truncate --size=0 v.2 | RaidDegraded | umount v; memory v
+          fuse v | signal STOP v | MountUnresponsive | signal CONT v
+          memory v | failing_fuse v ESTALE | MountStale | umount -cil v
+          memory v | failing_fuse v EHOSTDOWN | MountDisconnected | umount -cil v
+          bind a v | rmdir a | MountSourceDeleted | umount v; bind a v
+          disk v ext4 | umount v | MountMissing | mount v.pool/image v
+          device d image 32M; format d v | resize d image 0 | BlockDeviceMissing | umount v; disk v ext4
+          device v image | umount v | BlockDeviceMissing | mount --bind "$(<v.loop)" v
+          device v image | resize v image 0 | BlockDeviceMissing | resize v image 1M
+          disk a xfs; device v a/image | shut_down a | BlockDeviceUnreadable | detach v; device v image
+          """)
   void aFaultIsFoundWithoutWritingAndClears(
       String setup, String fault, String reason, String repair) {
     disks.run(setup);
@@ -92,10 +92,10 @@ class BrokenMountsTestPlan {
       delimiter = '|',
       textBlock =
           """
-      # setup | fault | repair
-      disk v xfs | exhaust_pool v | repair v
-      memory v nr_inodes=3 | touch v/1 v/2 | rm v/1
-      """)
+          # setup | fault | repair
+          disk v xfs | exhaust_pool v | repair v
+          memory v nr_inodes=3 | touch v/1 v/2 | rm v/1
+          """)
   void theWriteProbeFindsTheRest(String setup, String fault, String repair) {
     disks.run(setup);
     // An earlier probe would provision blocks that the next one can reuse, as the manual warns.

@@ -184,9 +184,8 @@ final class Cluster implements AutoCloseable {
    */
   List<String> versions(String name) {
     return Stream.of(CLAIMS + name, PODS + name, CSI_NODE)
-        .map(
-            path ->
-                client.getKubernetesSerialization().unmarshal(client.raw(path), HasMetadata.class))
+        .map(path ->
+            client.getKubernetesSerialization().unmarshal(client.raw(path), HasMetadata.class))
         .map(object -> object.getMetadata().getResourceVersion())
         .toList();
   }

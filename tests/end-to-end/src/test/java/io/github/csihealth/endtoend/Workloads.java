@@ -92,21 +92,21 @@ record Workloads(KubernetesClient client) {
         client
             .resource(
                 """
-        {"apiVersion": "v1", "kind": "PersistentVolumeClaim",
-         "metadata": {"namespace": "default", "name": "%1$s", "ownerReferences": %3$s},
-         "spec": {"accessModes": ["ReadWriteOnce"], "volumeName": "pv-%1$s", "volumeMode": "%2$s",
-           "resources": {"requests": {"storage": "1Gi"}}}}
-        """
+                {"apiVersion": "v1", "kind": "PersistentVolumeClaim",
+                 "metadata": {"namespace": "default", "name": "%1$s", "ownerReferences": %3$s},
+                 "spec": {"accessModes": ["ReadWriteOnce"], "volumeName": "pv-%1$s", "volumeMode": "%2$s",
+                   "resources": {"requests": {"storage": "1Gi"}}}}
+                """
                     .formatted(name, mode, client.getKubernetesSerialization().asJson(owners)))
             .create();
     client
         .resource(
             """
-        {"apiVersion": "v1", "kind": "PersistentVolume", "metadata": {"name": "pv-%1$s"},
-         "spec": {"accessModes": ["ReadWriteOnce"], "capacity": {"storage": "1Gi"},
-           "volumeMode": "%2$s", "csi": {"driver": "%3$s", "volumeHandle": "%1$s"},
-           "claimRef": {"namespace": "default", "name": "%1$s", "uid": "%4$s"}}}
-        """
+            {"apiVersion": "v1", "kind": "PersistentVolume", "metadata": {"name": "pv-%1$s"},
+             "spec": {"accessModes": ["ReadWriteOnce"], "capacity": {"storage": "1Gi"},
+               "volumeMode": "%2$s", "csi": {"driver": "%3$s", "volumeHandle": "%1$s"},
+               "claimRef": {"namespace": "default", "name": "%1$s", "uid": "%4$s"}}}
+            """
                 .formatted(name, mode, driver, claim.getMetadata().getUid()))
         .create();
     client

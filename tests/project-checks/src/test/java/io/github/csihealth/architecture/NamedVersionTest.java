@@ -85,12 +85,11 @@ class NamedVersionTest {
   /** Whether an overload has the same parameters, and a {@link KubernetesVersion} in addition. */
   private static boolean hasOverloadWithVersion(JavaCodeUnit unit) {
     return overloadsOf(unit)
-        .anyMatch(
-            overload -> {
-              List<String> parameters = new ArrayList<>(parameterTypesOf(overload));
-              boolean hadVersion = parameters.remove(KubernetesVersion.class.getName());
-              return hadVersion && parameters.equals(parameterTypesOf(unit));
-            });
+        .anyMatch(overload -> {
+          List<String> parameters = new ArrayList<>(parameterTypesOf(overload));
+          boolean hadVersion = parameters.remove(KubernetesVersion.class.getName());
+          return hadVersion && parameters.equals(parameterTypesOf(unit));
+        });
   }
 
   private static Stream<JavaCodeUnit> overloadsOf(JavaCodeUnit unit) {

@@ -79,10 +79,9 @@ class PackageOrderTest {
       if (isInternal(name)) {
         assertThat(usedBy(name, classes))
             .as("types that %s uses, and that depend on it", name)
-            .filteredOn(
-                used ->
-                    Streams.stream(dependencies.breadthFirst(used))
-                        .anyMatch(type -> type.getPackageName().equals(name)))
+            .filteredOn(used ->
+                Streams.stream(dependencies.breadthFirst(used))
+                    .anyMatch(type -> type.getPackageName().equals(name)))
             .isEmpty();
       }
     }

@@ -49,11 +49,10 @@ class ListedApiTest {
     String header = header(type);
     Stream<String> fields =
         PublicApi.members(type, Class::getDeclaredFields)
-            .map(
-                field ->
-                    field.isEnumConstant()
-                        ? field.getName()
-                        : modifiers(field) + field.getAnnotatedType() + " " + field.getName());
+            .map(field ->
+                field.isEnumConstant()
+                    ? field.getName()
+                    : modifiers(field) + field.getAnnotatedType() + " " + field.getName());
     Stream<String> constructors =
         Stream.of(type.getDeclaredConstructors())
             .filter(PublicApi::isVisible)
@@ -64,9 +63,8 @@ class ListedApiTest {
         PublicApi.members(type, Class::getDeclaredMethods)
             .filter(method -> !isImplied(method))
             .sorted(comparing(ListedApiTest::signature))
-            .map(
-                method ->
-                    modifiers(method) + method.getAnnotatedReturnType() + " " + signature(method));
+            .map(method ->
+                modifiers(method) + method.getAnnotatedReturnType() + " " + signature(method));
     // The order of fields is that of the code: for some enums it is an order of severity.
     return Stream.of(Stream.of("\n" + header), fields, constructors, methods)
         .flatMap(lines -> lines)

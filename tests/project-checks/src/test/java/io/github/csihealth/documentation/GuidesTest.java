@@ -25,9 +25,8 @@ class GuidesTest {
     }
     assertThat(quotes)
         .hasSizeGreaterThanOrEqualTo(8)
-        .allSatisfy(
-            quote ->
-                assertThat(quote.source()).content().containsIgnoringWhitespaces(quote.code()));
+        .allSatisfy(quote ->
+            assertThat(quote.source()).content().containsIgnoringWhitespaces(quote.code()));
   }
 
   /** Our own POM sets this property for our tests, so they would not notice if users lacked it. */

@@ -40,7 +40,8 @@ class ModelGuideTest {
   private static final String CLAIM =
       """
       {"metadata": {"name": "data"},
-       "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}""";
+       "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}\
+      """;
 
   private static final String PROGRAM =
       """

@@ -47,9 +47,8 @@ public final class LegacyCondition {
       return "healthy";
     }
     return health.getHealthStatusesList().stream()
-        .map(
-            entry ->
-                entry.getReason() + (entry.getMessage().isEmpty() ? "" : ": " + entry.getMessage()))
+        .map(entry ->
+            entry.getReason() + (entry.getMessage().isEmpty() ? "" : ": " + entry.getMessage()))
         .collect(joining("; "));
   }
 

@@ -92,9 +92,8 @@ public final class Problems {
   void addAll(Problems part) {
     secrets.addAll(part.secrets);
     codes.addAll(part.codes);
-    part.groups.forEach(
-        (kind, group) ->
-            put(kind.subject, kind.what, group.detail, group.volumes.toArray(String[]::new)));
+    part.groups.forEach((kind, group) ->
+        put(kind.subject, kind.what, group.detail, group.volumes.toArray(String[]::new)));
   }
 
   /** Adds a problem that one sentence describes, and that affects no particular volume. */

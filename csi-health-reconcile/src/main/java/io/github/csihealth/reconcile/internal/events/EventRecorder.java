@@ -62,12 +62,11 @@ public final class EventRecorder {
   /** The Warnings that no recovery has followed. */
   public Map<EventSubject, HealthEvent> openWarnings() {
     var open = new HashMap<>(history.inheritedWarnings());
-    announcers.forEach(
-        (subject, announcer) -> {
-          if (announcer.announced().isWarning()) {
-            open.put(subject, announcer.announced());
-          }
-        });
+    announcers.forEach((subject, announcer) -> {
+      if (announcer.announced().isWarning()) {
+        open.put(subject, announcer.announced());
+      }
+    });
     return open;
   }
 

@@ -56,9 +56,8 @@ record ClaimCopy(JsonNode json, String remarks) {
         objectAt(old, "/metadata")
             .retain("namespace", "name", "labels", "annotations", "ownerReferences");
     properties(objectAt(metadata, "/annotations"))
-        .removeIf(
-            annotation ->
-                VOLUME_ANNOTATION_PREFIXES.stream().anyMatch(annotation.getKey()::startsWith));
+        .removeIf(annotation ->
+            VOLUME_ANNOTATION_PREFIXES.stream().anyMatch(annotation.getKey()::startsWith));
     copy.set("metadata", metadata);
     copy.set("spec", objectAt(old, "/spec").without("volumeName"));
     return copy;

@@ -49,10 +49,9 @@ record StorageClasses(ClusterRequests api, OptionalReads reads) {
 
   /** Whether the class has a PV that is neither bound, reserved nor being deleted. */
   boolean hasFreeVolume(String storageClass) {
-    return api.hasVolume(
-        other ->
-            !VolumeFields.hasClaimRef(other)
-                && !ObjectFields.isTerminating(other)
-                && VolumeFields.hasStorageClass(other, storageClass));
+    return api.hasVolume(other ->
+        !VolumeFields.hasClaimRef(other)
+            && !ObjectFields.isTerminating(other)
+            && VolumeFields.hasStorageClass(other, storageClass));
   }
 }

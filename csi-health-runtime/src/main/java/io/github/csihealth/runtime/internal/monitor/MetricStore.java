@@ -119,12 +119,10 @@ public final class MetricStore {
     }
     // Export both results from the first call on, because Prometheus's rate() misses the first
     // increment of a new series.
-    callCountsByMethod.forEach(
-        (method, counts) -> {
-          samples.add(
-              sample(Metric.PROBES, counts.successes.doubleValue(), driver, method, "success"));
-          samples.add(sample(Metric.PROBES, counts.errors.doubleValue(), driver, method, "error"));
-        });
+    callCountsByMethod.forEach((method, counts) -> {
+      samples.add(sample(Metric.PROBES, counts.successes.doubleValue(), driver, method, "success"));
+      samples.add(sample(Metric.PROBES, counts.errors.doubleValue(), driver, method, "error"));
+    });
     for (var claim : snapshot.unhealthyClaims().entrySet()) {
       List<String> claimLabels = namespaceAndName(claim.getKey());
       var statuses = new LinkedHashSet<String>();

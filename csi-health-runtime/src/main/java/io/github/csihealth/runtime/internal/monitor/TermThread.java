@@ -37,11 +37,10 @@ final class TermThread {
     this.supervisor = supervisor;
     BooleanSupplier mayWrite = () -> !areWritesForbidden && isLeaseHeld.getAsBoolean();
     task =
-        new FutureTask<>(
-            () -> {
-              terms.runTerm(mayWrite);
-              return true; // A Callable needs a result, but only its exception is used.
-            });
+        new FutureTask<>(() -> {
+          terms.runTerm(mayWrite);
+          return true; // A Callable needs a result, but only its exception is used.
+        });
     thread = Threads.foreground("leader", task);
   }
 

@@ -105,12 +105,11 @@ class DispatchLoopTest {
     fixture.startAndAwaitSleep();
     var isInRound = new CountDownLatch(1);
     var isStopped = new CountDownLatch(1);
-    fixture.beforeEachClockRead(
-        () -> {
-          isInRound.countDown();
-          Uninterruptibles.awaitUninterruptibly(isStopped);
-          boolean unused = Thread.interrupted(); // Clears the flag, as a user's logger may.
-        });
+    fixture.beforeEachClockRead(() -> {
+      isInRound.countDown();
+      Uninterruptibles.awaitUninterruptibly(isStopped);
+      boolean unused = Thread.interrupted(); // Clears the flag, as a user's logger may.
+    });
     fixture.loop().wake();
     Uninterruptibles.awaitUninterruptibly(isInRound);
 
@@ -159,13 +158,12 @@ class DispatchLoopTest {
   void aRetryIsNotDelayedWhenTheClockIsSetBackJustBeforeTheSleep() {
     var isLeaseHeld = new AtomicBoolean();
     fixture.startAndAwaitSleep(isLeaseHeld::get);
-    fixture.beforeEachClockRead(
-        () -> {
-          if (isRetryPlanned() && fixture.hasLoopFinishedItsRound()) {
-            fixture.setClockOffset(Duration.ofDays(-1));
-            isLeaseHeld.set(true);
-          }
-        });
+    fixture.beforeEachClockRead(() -> {
+      if (isRetryPlanned() && fixture.hasLoopFinishedItsRound()) {
+        fixture.setClockOffset(Duration.ofDays(-1));
+        isLeaseHeld.set(true);
+      }
+    });
 
     fixture.reportSlow("a");
 

@@ -78,11 +78,10 @@ class WatchResponseTableTest {
             .retriesRejections(retriesRejections)
             .timing(/* firstRetry= */ Duration.ofMillis(5), /* idleLimit= */ NEVER)
             .build(TestCallers.of(gateway), new Supervisor(log, NEVER));
-    return thread.submit(
-        () -> {
-          watcher.start();
-          return null;
-        });
+    return thread.submit(() -> {
+      watcher.start();
+      return null;
+    });
   }
 
   private void assertLoggedThenRepairAndCatchUp(Future<?> start) throws Exception {

@@ -111,13 +111,12 @@ final class ElectorFixture implements AutoCloseable {
       LeaderElector elector, int attempts, BooleanSupplier isEligible) {
     var made = new AtomicInteger();
     try {
-      elector.await(
-          () -> {
-            if (made.incrementAndGet() > attempts) {
-              throw new CancellationException();
-            }
-            return isEligible.getAsBoolean();
-          });
+      elector.await(() -> {
+        if (made.incrementAndGet() > attempts) {
+          throw new CancellationException();
+        }
+        return isEligible.getAsBoolean();
+      });
       return true;
     } catch (CancellationException e) {
       return false;

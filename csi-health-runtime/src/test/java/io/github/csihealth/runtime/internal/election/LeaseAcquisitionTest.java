@@ -169,14 +169,13 @@ class LeaseAcquisitionTest {
   void aReplicaWhoseWritesKeepLosingTheirResponsesStepsAside() {
     server.failNext(2, CREATE.or(UPDATE), Fault.answerLost());
     var competing =
-        new Thread(
-            () -> {
-              try {
-                elector.await(() -> !log.has("the responses are lost"));
-              } catch (InterruptedException e) {
-                // The test has ended.
-              }
-            });
+        new Thread(() -> {
+          try {
+            elector.await(() -> !log.has("the responses are lost"));
+          } catch (InterruptedException e) {
+            // The test has ended.
+          }
+        });
     competing.start();
     try {
       eventually("it says so", () -> log.has("the responses are lost"));

@@ -91,11 +91,10 @@ class CallbackSourceTest {
     var faultyCalls = new AtomicInteger();
     fixture.awaitFreshFault();
 
-    fixture.setSource(
-        () -> {
-          faultyCalls.incrementAndGet();
-          return failing.call();
-        });
+    fixture.setSource(() -> {
+      faultyCalls.incrementAndGet();
+      return failing.call();
+    });
 
     eventually("two polls have failed", () -> faultyCalls.get() > 2);
     eventually("it is stale", () -> fixture.freshness() == Freshness.STALE);
@@ -129,12 +128,11 @@ class CallbackSourceTest {
   void callsThatIgnoreTheInterruptAreLimitedToEightAndDelayNoClose() {
     var release = new CountDownLatch(1);
     var calls = new AtomicInteger();
-    fixture.setSource(
-        () -> {
-          calls.incrementAndGet();
-          Uninterruptibles.awaitUninterruptibly(release);
-          return OFFLINE;
-        });
+    fixture.setSource(() -> {
+      calls.incrementAndGet();
+      Uninterruptibles.awaitUninterruptibly(release);
+      return OFFLINE;
+    });
     try {
       HealthMonitor monitor = fixture.start(fixture.builder().timeout(Duration.ofMillis(100)));
       eventually("it says so", () -> log.has("8 earlier calls of the source still hang"));
@@ -150,24 +148,22 @@ class CallbackSourceTest {
   void theResultOfACallThatHasTimedOutIsDropped() {
     var firstCall = new CompletableFuture<Thread>();
     var release = new CountDownLatch(1);
-    fixture.setSource(
-        () -> {
-          if (!firstCall.complete(Thread.currentThread())) {
-            return HEALTHY;
-          }
-          Uninterruptibles.awaitUninterruptibly(release);
-          return OFFLINE;
-        });
+    fixture.setSource(() -> {
+      if (!firstCall.complete(Thread.currentThread())) {
+        return HEALTHY;
+      }
+      Uninterruptibles.awaitUninterruptibly(release);
+      return OFFLINE;
+    });
     HealthMonitor monitor = fixture.start(fixture.builder().timeout(Duration.ofMillis(100)));
     var failedCalls = new AtomicInteger();
     try {
       eventually("a later call succeeds", () -> log.has("health polls succeed again"));
       // From now on, no newer report can hide the late one.
-      fixture.setSource(
-          () -> {
-            failedCalls.incrementAndGet();
-            throw new IOException("down");
-          });
+      fixture.setSource(() -> {
+        failedCalls.incrementAndGet();
+        throw new IOException("down");
+      });
       eventually("polls fail", () -> failedCalls.get() > 0);
     } finally {
       release.countDown();
@@ -190,11 +186,10 @@ class CallbackSourceTest {
         fixture
             .builder()
             .heartbeat("storage")
-            .source(
-                volumes -> {
-                  handles.add(volumes);
-                  return reports.get();
-                }));
+            .source(volumes -> {
+              handles.add(volumes);
+              return reports.get();
+            }));
     fixture.awaitFreshFault();
     reports.set(Map.of());
     eventually("an omitted volume is stale", () -> fixture.freshness() == Freshness.STALE);

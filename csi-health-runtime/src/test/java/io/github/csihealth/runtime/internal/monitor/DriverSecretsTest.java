@@ -61,13 +61,12 @@ class DriverSecretsTest {
     fixture.awaitPolls(2);
     assertThat(driver.requests(GET_VOLUME_HEALTH))
         .hasSizeGreaterThan(20)
-        .allSatisfy(
-            get ->
-                assertThat(get.getSecretsMap())
-                    .isEqualTo(
-                        get.getVolumeId().equals("no-secret")
-                            ? Map.of()
-                            : Map.of("userKey", "s3cret")));
+        .allSatisfy(get ->
+            assertThat(get.getSecretsMap())
+                .isEqualTo(
+                    get.getVolumeId().equals("no-secret")
+                        ? Map.of()
+                        : Map.of("userKey", "s3cret")));
     assertThat(server.requestCount("get", "secrets", ""))
         .as("all volumes share the Secret")
         .isLessThan(20);

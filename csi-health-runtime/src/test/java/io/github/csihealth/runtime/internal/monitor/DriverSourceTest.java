@@ -111,11 +111,10 @@ class DriverSourceTest {
     fixture.addClaim("early", DISK_SLOW);
     driver.setHealth("late", DISK_SLOW).pageSize(1);
     var isBound = new AtomicBoolean();
-    driver.betweenPages(
-        request -> {
-          fixture.addClaim("late", DISK_SLOW);
-          isBound.set(true);
-        });
+    driver.betweenPages(request -> {
+      fixture.addClaim("late", DISK_SLOW);
+      isBound.set(true);
+    });
     fixture.start();
     eventually("the second page", isBound::get);
     fixture.awaitHealth("late", "Degraded/DiskSlow");

@@ -43,10 +43,9 @@ class PollLogTest {
   @Test
   void aSourceThatIsDownFromTheStartIsAFewLinesHoweverItsErrorsVary() {
     var calls = new AtomicInteger();
-    fixture.setSource(
-        () -> {
-          throw new ExecutionException(new IOException("request " + calls.incrementAndGet()));
-        });
+    fixture.setSource(() -> {
+      throw new ExecutionException(new IOException("request " + calls.incrementAndGet()));
+    });
     fixture.start(fixture.builder().interval(Duration.ofMillis(1)));
     eventually("as many polls as in an hour by default", () -> calls.get() > 120);
     assertThat(log.lines())
@@ -69,13 +68,12 @@ class PollLogTest {
   @Test
   void aSourceThatFailsEveryOtherPollIsAFewLines() {
     var calls = new AtomicInteger();
-    fixture.setSource(
-        () -> {
-          if (calls.incrementAndGet() % 2 == 0) {
-            throw new IOException("refused");
-          }
-          return OFFLINE;
-        });
+    fixture.setSource(() -> {
+      if (calls.incrementAndGet() % 2 == 0) {
+        throw new IOException("refused");
+      }
+      return OFFLINE;
+    });
     fixture.start(fixture.builder().interval(Duration.ofMillis(1)));
     eventually("many polls", () -> calls.get() > 50);
     assertThat(log.linesWith("health poll"))

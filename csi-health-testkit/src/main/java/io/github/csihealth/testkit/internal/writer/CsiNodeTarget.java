@@ -69,11 +69,9 @@ public record CsiNodeTarget(KubernetesVersion version, String name)
 
   private static List<Trait> nodeNames() {
     return Stream.of("node-1", "ip-192-0-2-1.eu.example.com")
-        .map(
-            node ->
-                new Trait(
-                    "the node is " + node,
-                    object -> objectAt(object, "/metadata").put("name", node)))
+        .map(node ->
+            new Trait(
+                "the node is " + node, object -> objectAt(object, "/metadata").put("name", node)))
         .toList();
   }
 

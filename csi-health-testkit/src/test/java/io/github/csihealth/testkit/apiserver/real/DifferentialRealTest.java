@@ -133,10 +133,8 @@ class DifferentialRealTest {
     BuiltInTypes.ALL.stream()
         .map(type -> (type.group().isEmpty() ? "/api/" : "/apis/") + type.apiVersion())
         .distinct()
-        .forEach(
-            path ->
-                assertThat(discover(servers.real(), path))
-                    .containsAll(discover(servers.fake(), path)));
+        .forEach(path ->
+            assertThat(discover(servers.real(), path)).containsAll(discover(servers.fake(), path)));
   }
 
   /** Returns the resources of an API group, without the fields that may differ. */

@@ -77,30 +77,30 @@ final class ObjectWrites {
 
   private static String claim(String metadata) {
     return """
-        {'metadata': {%s}, 'spec': {'accessModes': ['ReadWriteOnce'],
-         'resources': {'requests': {'storage': '1Gi'}}}}
-        """
+    {'metadata': {%s}, 'spec': {'accessModes': ['ReadWriteOnce'],
+     'resources': {'requests': {'storage': '1Gi'}}}}
+    """
         .formatted(metadata);
   }
 
   private static String volume(String source) {
     return """
-        {'metadata': {'name': 'written'}, 'spec': {'accessModes': ['ReadWriteOnce'],
-         'capacity': {'storage': '1Gi'}, %s}}
-        """
+    {'metadata': {'name': 'written'}, 'spec': {'accessModes': ['ReadWriteOnce'],
+     'capacity': {'storage': '1Gi'}, %s}}
+    """
         .formatted(source);
   }
 
   private static String statefulSet(String service) {
     return """
-        {'metadata': {'name': 'written'}, 'spec': {'serviceName': '%s', 'replicas': 1,
-         'selector': {'matchLabels': {'a': 'b'}},
-         'template': {'metadata': {'labels': {'a': 'b'}},
-           'spec': {'containers': [{'name': 'app', 'image': 'registry.example.com/app'}]}},
-         'volumeClaimTemplates': [{'metadata': {'name': 'data'},
-           'spec': {'accessModes': ['ReadWriteOnce'],
-             'resources': {'requests': {'storage': '1Gi'}}}}]}}
-        """
+    {'metadata': {'name': 'written'}, 'spec': {'serviceName': '%s', 'replicas': 1,
+     'selector': {'matchLabels': {'a': 'b'}},
+     'template': {'metadata': {'labels': {'a': 'b'}},
+       'spec': {'containers': [{'name': 'app', 'image': 'registry.example.com/app'}]}},
+     'volumeClaimTemplates': [{'metadata': {'name': 'data'},
+       'spec': {'accessModes': ['ReadWriteOnce'],
+         'resources': {'requests': {'storage': '1Gi'}}}}]}}
+    """
         .formatted(service);
   }
 

@@ -85,9 +85,9 @@ class FeatureGateTest {
 
   private static String patchWithReason(String reason) {
     return """
-        {"status": {"storageHealth": [{"name": "d.example.com", "healthConditions": [
-          {"status": "StorageDegraded", "reason": "%s"}]}]}}
-        """
+    {"status": {"storageHealth": [{"name": "d.example.com", "healthConditions": [
+      {"status": "StorageDegraded", "reason": "%s"}]}]}}
+    """
         .formatted(reason);
   }
 }

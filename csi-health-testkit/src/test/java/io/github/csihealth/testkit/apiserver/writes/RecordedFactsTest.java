@@ -31,13 +31,12 @@ class RecordedFactsTest {
   @TestFactory
   Stream<DynamicTest> answersAsRecorded() throws IOException {
     return cases().stream()
-        .map(
-            recorded -> {
-              String kind = recorded.path("kind").asText();
-              String id = recorded.path("id").asText();
-              return dynamicTest(
-                  kind + " " + id + ": " + recorded.path("about").asText(), () -> replay(recorded));
-            });
+        .map(recorded -> {
+          String kind = recorded.path("kind").asText();
+          String id = recorded.path("id").asText();
+          return dynamicTest(
+              kind + " " + id + ": " + recorded.path("about").asText(), () -> replay(recorded));
+        });
   }
 
   @Test

@@ -51,23 +51,21 @@ public final class UnusualRequests {
             events(),
             timeouts())
         .forEach(exchanges::addAll);
-    assertSoftly(
-        softly -> {
-          for (Exchange each : exchanges) {
-            Rest.Answer response =
-                server.send(each.method, each.path, each.type, each.body.replace('\'', '"'));
-            String description = each + ": " + response.text();
-            int code =
-                each.code == ANY_ERROR && response.code() >= 400 ? ANY_ERROR : response.code();
-            softly.assertThat(code).as("%s", description).isEqualTo(each.code);
-            if (!each.pointer.isEmpty()) {
-              softly
-                  .assertThat(response.json().at(each.pointer).toString())
-                  .as("%s", description)
-                  .isEqualTo(each.json.replace('\'', '"'));
-            }
-          }
-        });
+    assertSoftly(softly -> {
+      for (Exchange each : exchanges) {
+        Rest.Answer response =
+            server.send(each.method, each.path, each.type, each.body.replace('\'', '"'));
+        String description = each + ": " + response.text();
+        int code = each.code == ANY_ERROR && response.code() >= 400 ? ANY_ERROR : response.code();
+        softly.assertThat(code).as("%s", description).isEqualTo(each.code);
+        if (!each.pointer.isEmpty()) {
+          softly
+              .assertThat(response.json().at(each.pointer).toString())
+              .as("%s", description)
+              .isEqualTo(each.json.replace('\'', '"'));
+        }
+      }
+    });
   }
 
   private static List<Exchange> namespace() {
@@ -97,12 +95,14 @@ public final class UnusualRequests {
     String claim =
         """
         {'metadata': {'name': 'empty'}, 'spec': {'volumeName': '', 'storageClassName': '',
-         'accessModes': ['ReadWriteOnce'], 'resources': {'requests': {'storage': '1Gi'}}}}""";
+         'accessModes': ['ReadWriteOnce'], 'resources': {'requests': {'storage': '1Gi'}}}}\
+        """;
     String volume =
         """
         {'metadata': {'name': 'empty'}, 'spec': {'accessModes': ['ReadWriteOnce'],
          'capacity': {'storage': '1Gi'},
-         'csi': {'driver': 'd', 'volumeHandle': 'vol-1', 'fsType': '', 'readOnly': false}}}""";
+         'csi': {'driver': 'd', 'volumeHandle': 'vol-1', 'fsType': '', 'readOnly': false}}}\
+        """;
     return List.of(
         post(CLAIMS, claim, 201),
         // An empty volumeName is absent, so it can be set once. An empty class is a value.
@@ -175,13 +175,15 @@ public final class UnusualRequests {
         {'metadata': {'name': 'moved', 'ownerReferences': [
           {'apiVersion': 'v1', 'kind': 'Pod', 'name': 'a', 'uid': 'a'},
           {'apiVersion': 'v1', 'kind': 'Pod', 'name': 'b', 'uid': 'b'},
-          {'apiVersion': 'v1', 'kind': 'Pod', 'name': 'c', 'uid': 'c'}]}}""";
+          {'apiVersion': 'v1', 'kind': 'Pod', 'name': 'c', 'uid': 'c'}]}}\
+        """;
     // The move removes owner "a" first, so index 0 in its target path is owner "b". The operation
     // "test" checks that "a" is now inside "b".
     String move =
         """
         [{'op': 'move', 'from': '/metadata/ownerReferences/0', 'path': '/metadata/ownerReferences/0/moved'},
-         {'op': 'test', 'path': '/metadata/ownerReferences/0/moved/name', 'value': 'a'}]""";
+         {'op': 'test', 'path': '/metadata/ownerReferences/0/moved/name', 'value': 'a'}]\
+        """;
     String lease = "/apis/coordination.k8s.io/v1/namespaces/odd/leases/leader";
     String renewal =
         "'metadata': {'name': 'leader'}, 'spec': {'renewTime': '2026-01-01T00:00:00%sZ'}";
@@ -232,8 +234,9 @@ public final class UnusualRequests {
 
   private static String event(String name, String pod, String component) {
     return """
-        {'metadata': {'name': '%1$s'}, 'reportingComponent': '%3$s', 'involvedObject':
-          {'apiVersion': 'v1', 'kind': 'Pod', 'namespace': 'odd', 'name': '%2$s', 'fieldPath': '%2$s'}}"""
+    {'metadata': {'name': '%1$s'}, 'reportingComponent': '%3$s', 'involvedObject':
+      {'apiVersion': 'v1', 'kind': 'Pod', 'namespace': 'odd', 'name': '%2$s', 'fieldPath': '%2$s'}}\
+    """
         .formatted(name, pod, component);
   }
 

@@ -195,9 +195,8 @@ class PagingGapsTest {
 
   private static boolean shareAnAbsence(Listing one, Listing other) {
     return IntStream.range(0, VOLUMES)
-        .anyMatch(
-            volume ->
-                isSkippedByCompleteList(volume, one) && isSkippedByCompleteList(volume, other));
+        .anyMatch(volume ->
+            isSkippedByCompleteList(volume, one) && isSkippedByCompleteList(volume, other));
   }
 
   private static boolean isSkippedByCompleteList(int volume, Listing list) {

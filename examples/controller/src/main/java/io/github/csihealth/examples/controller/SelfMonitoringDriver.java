@@ -59,10 +59,9 @@ final class SelfMonitoringDriver {
     HealthService health =
         HealthService.on(Executors.newCachedThreadPool())
             .volumes(request -> Optional.ofNullable(vendor.health().get(request.volumeId())))
-            .list(
-                request ->
-                    Maps.filterValues(
-                        vendor.health(), report -> !VolumeHealthReport.HEALTHY.equals(report)));
+            .list(request ->
+                Maps.filterValues(
+                    vendor.health(), report -> !VolumeHealthReport.HEALTHY.equals(report)));
     return UnixServer.builder(endpoint)
         .service(health.addTo(new ControllerService().bindService()))
         .start();

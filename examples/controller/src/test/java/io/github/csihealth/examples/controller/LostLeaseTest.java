@@ -47,9 +47,8 @@ class LostLeaseTest {
               .withLeaseNamespace("storage")
               .buildForTest(/* exitOnStopLeading= */ true);
       var operator =
-          new Operator(
-              options ->
-                  options.withKubernetesClient(client).withLeaderElectionConfiguration(election));
+          new Operator(options ->
+              options.withKubernetesClient(client).withLeaderElectionConfiguration(election));
       operator.register(reconciler);
       operator.start();
 

@@ -48,9 +48,8 @@ class StandbyReconcilerTest {
             .withRetryPeriod(Duration.ofMillis(100))
             .buildForTest(/* exitOnStopLeading= */ false);
     var operator =
-        new Operator(
-            options ->
-                options.withKubernetesClient(client).withLeaderElectionConfiguration(election));
+        new Operator(options ->
+            options.withKubernetesClient(client).withLeaderElectionConfiguration(election));
     operator.register(
         new ClaimReconciler(
             client,

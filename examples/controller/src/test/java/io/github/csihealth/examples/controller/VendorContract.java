@@ -54,30 +54,28 @@ abstract class VendorContract extends ControllerContract {
     }
     var vendor =
         new VendorApi(URI.create("http://127.0.0.1:" + stub.getAddress().getPort()).toURL());
-    return ControllerUnderTest.loop(
-        () -> {
-          try (var client =
-              new KubernetesClientBuilder()
-                  .withConfig(Config.fromKubeconfig(Files.readString(env.kubeconfig())))
-                  .build()) {
-            run(env, client, vendor);
-          }
-        });
+    return ControllerUnderTest.loop(() -> {
+      try (var client =
+          new KubernetesClientBuilder()
+              .withConfig(Config.fromKubeconfig(Files.readString(env.kubeconfig())))
+              .build()) {
+        run(env, client, vendor);
+      }
+    });
   }
 
   private static void respond(ContractEnvironment env, HttpExchange exchange) throws IOException {
     var volumes = JsonNodeFactory.instance.arrayNode();
     try {
       env.vendorHealth()
-          .forEach(
-              (id, conditions) -> {
-                var volume = volumes.addObject().put("id", id).put("state", "online");
-                for (var condition : conditions) { // There is at most one.
-                  volume
-                      .put("state", condition.reason().toLowerCase(Locale.ROOT))
-                      .put("detail", condition.message());
-                }
-              });
+          .forEach((id, conditions) -> {
+            var volume = volumes.addObject().put("id", id).put("state", "online");
+            for (var condition : conditions) { // There is at most one.
+              volume
+                  .put("state", condition.reason().toLowerCase(Locale.ROOT))
+                  .put("detail", condition.message());
+            }
+          });
       exchange.sendResponseHeaders(200, 0);
     } catch (IOException e) { // The contract simulates an outage of the vendor.
       exchange.sendResponseHeaders(503, 0);

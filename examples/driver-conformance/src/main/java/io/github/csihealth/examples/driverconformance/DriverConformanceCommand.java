@@ -174,11 +174,10 @@ final class DriverConformanceCommand implements Callable<Integer> {
   private Summary runRules(
       DriverConformance conformance, DriverProbe.Driver driver, PrintWriter out) {
     List<RuleResult> results =
-        conformance.run(
-            result -> {
-              out.println(result);
-              out.flush();
-            });
+        conformance.run(result -> {
+          out.println(result);
+          out.flush();
+        });
     return new Summary(results, failsOnWarnings, uncheckedHealthNote(driver));
   }
 

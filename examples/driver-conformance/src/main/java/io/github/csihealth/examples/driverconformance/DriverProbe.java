@@ -156,25 +156,23 @@ record DriverProbe(UnixChannel channel, Duration timeout) {
   }
 
   private Service probeController() {
-    return probeService(
-        () ->
-            ControllerGrpc.newBlockingStub(channel.channel())
-                .withDeadlineAfter(timeout)
-                .controllerGetCapabilities(ControllerGetCapabilitiesRequest.getDefaultInstance())
-                .getCapabilitiesList()
-                .stream()
-                .map(capability -> capability.getRpc().getTypeValue()));
+    return probeService(() ->
+        ControllerGrpc.newBlockingStub(channel.channel())
+            .withDeadlineAfter(timeout)
+            .controllerGetCapabilities(ControllerGetCapabilitiesRequest.getDefaultInstance())
+            .getCapabilitiesList()
+            .stream()
+            .map(capability -> capability.getRpc().getTypeValue()));
   }
 
   private Service probeNode() {
-    return probeService(
-        () ->
-            NodeGrpc.newBlockingStub(channel.channel())
-                .withDeadlineAfter(timeout)
-                .nodeGetCapabilities(NodeGetCapabilitiesRequest.getDefaultInstance())
-                .getCapabilitiesList()
-                .stream()
-                .map(capability -> capability.getRpc().getTypeValue()));
+    return probeService(() ->
+        NodeGrpc.newBlockingStub(channel.channel())
+            .withDeadlineAfter(timeout)
+            .nodeGetCapabilities(NodeGetCapabilitiesRequest.getDefaultInstance())
+            .getCapabilitiesList()
+            .stream()
+            .map(capability -> capability.getRpc().getTypeValue()));
   }
 
   private static Service probeService(Supplier<Stream<Integer>> call) {

@@ -132,11 +132,10 @@ final class VolumeFolders {
   /** Fails the RPC with NOT_FOUND if there is no such volume. Otherwise, returns its folder. */
   Path requireExists(String volumeId) {
     return find(volumeId)
-        .orElseThrow(
-            () ->
-                Status.NOT_FOUND
-                    .withDescription("there is no volume " + volumeId)
-                    .asRuntimeException());
+        .orElseThrow(() ->
+            Status.NOT_FOUND
+                .withDescription("there is no volume " + volumeId)
+                .asRuntimeException());
   }
 
   /** Returns the folder that is published to the pods that use a volume. */

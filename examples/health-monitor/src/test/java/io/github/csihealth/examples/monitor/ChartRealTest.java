@@ -85,9 +85,8 @@ class ChartRealTest {
             // kubectl then creates the policy before the permission that it confines.
             .sorted(Comparator.comparing(object -> !object.contains("kind: ValidatingAdmission")))
             // Helm does not manage these objects.
-            .map(
-                object ->
-                    object.replaceAll(" *(app.kubernetes.io/managed-by|helm.sh/chart): .*\n", ""))
+            .map(object ->
+                object.replaceAll(" *(app.kubernetes.io/managed-by|helm.sh/chart): .*\n", ""))
             .map(object -> "---\n" + object.strip().replaceAll("(?m) +$", "") + "\n")
             .collect(Collectors.joining("", header, ""));
     if (Boolean.getBoolean("manifests.update")) {

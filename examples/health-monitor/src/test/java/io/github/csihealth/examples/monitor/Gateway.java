@@ -25,10 +25,9 @@ public final class Gateway implements KubernetesApi {
   public static Stream<ApiAnswer> responses() {
     String status = "{\"kind\": \"Status\", \"metadata\": {}, \"details\": {}}";
     return Stream.of(200, 404)
-        .flatMap(
-            code ->
-                Stream.of("<html>Sign in</html>", "", "{}", status)
-                    .map(body -> new ApiAnswer(code, Map.of(), body)));
+        .flatMap(code ->
+            Stream.of("<html>Sign in</html>", "", "{}", status)
+                .map(body -> new ApiAnswer(code, Map.of(), body)));
   }
 
   /** Responds to the requests that match. A request is written like "GET /api/v1/pods". */

@@ -245,12 +245,11 @@ class KustomizeRealTest {
     assertThat(after.objects().entrySet())
         .filteredOn(object -> object.getKey().matches("ClusterRole .*health-monitor.*"))
         .singleElement()
-        .satisfies(
-            role -> {
-              JsonNode lastRule = Iterables.getLast(role.getValue().path("rules"));
-              String rule = "{apiGroups: [''], resources: [%s], verbs: [%s]}";
-              assertThat(lastRule).isEqualTo(Yaml.parse(rule.formatted(resource, verb)));
-            });
+        .satisfies(role -> {
+          JsonNode lastRule = Iterables.getLast(role.getValue().path("rules"));
+          String rule = "{apiGroups: [''], resources: [%s], verbs: [%s]}";
+          assertThat(lastRule).isEqualTo(Yaml.parse(rule.formatted(resource, verb)));
+        });
   }
 
   @ParameterizedTest
@@ -290,11 +289,11 @@ class KustomizeRealTest {
 
   private static String controller(String podFields, String containers) {
     return """
-        apiVersion: apps/v1
-        kind: Deployment
-        metadata: {name: csi, namespace: storage}
-        spec: {template: {spec: {%s, containers: [%s]}}}
-        """
+    apiVersion: apps/v1
+    kind: Deployment
+    metadata: {name: csi, namespace: storage}
+    spec: {template: {spec: {%s, containers: [%s]}}}
+    """
         .formatted(podFields, containers);
   }
 

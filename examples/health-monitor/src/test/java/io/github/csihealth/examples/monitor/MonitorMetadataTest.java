@@ -29,10 +29,8 @@ class MonitorMetadataTest {
   void eachCommandAndJsonValueHasAnEntry() throws IOException {
     Stream<Class<?>> annotated =
         classesBeside(Version.class, ".*\\.examples\\.monitor\\..*")
-            .filter(
-                type ->
-                    isAnnotatedFrom("picocli", type)
-                        || isAnnotatedFrom("com.fasterxml.jackson", type));
+            .filter(type ->
+                isAnnotatedFrom("picocli", type) || isAnnotatedFrom("com.fasterxml.jackson", type));
 
     metadata.assertGenerated(
         "monitor",

@@ -102,9 +102,8 @@ class AnnotatedHealthTest {
     assertThat(database.claim("db-0").getMetadata().getAnnotations().keySet())
         .noneMatch(name -> name.contains("volumehealth") || name.contains("/health"));
     assertThat(remediator.client().v1().events().inAnyNamespace().list().getItems())
-        .anyMatch(
-            event ->
-                event.getReason().equals("ReplacingVolume") && event.getMessage().contains(source));
+        .anyMatch(event ->
+            event.getReason().equals("ReplacingVolume") && event.getMessage().contains(source));
   }
 
   /** Returns the annotation in which csi-addons stores a node's report of this age. */

@@ -155,13 +155,12 @@ final class Database {
   void annotate(String name, Map<String, String> annotations) {
     client
         .resource(claim(name))
-        .edit(
-            claim ->
-                new PersistentVolumeClaimBuilder(claim)
-                    .editMetadata()
-                    .addToAnnotations(annotations)
-                    .endMetadata()
-                    .build());
+        .edit(claim ->
+            new PersistentVolumeClaimBuilder(claim)
+                .editMetadata()
+                .addToAnnotations(annotations)
+                .endMetadata()
+                .build());
   }
 
   PersistentVolumeClaim claim(String name) {

@@ -229,11 +229,8 @@ class GoBackRealTest {
     while (runUntilKilledAfterOneWrite(old)) {
       interruptions++;
       db.pod().withGracePeriod(0).delete();
-      cluster.await(
-          () ->
-              db.isRunning("data", "wal")
-                  || isHeldByScript(db, "data")
-                  || isHeldByScript(db, "wal"));
+      cluster.await(() ->
+          db.isRunning("data", "wal") || isHeldByScript(db, "data") || isHeldByScript(db, "wal"));
       if (db.isRunning("data", "wal")) {
         List<String> volumes = db.pvNames("data", "wal");
         assertThat(volumes).isIn(present, old);
@@ -268,14 +265,13 @@ class GoBackRealTest {
   @Test
   @Tag("nightly")
   void createsAPvcWithoutAnOwnerAgainDespiteInterruptions() throws Exception {
-    assertGoesBackWithoutAnOwner(
-        old -> {
-          int interruptions = 0;
-          while (runUntilKilledAfterOneWrite(List.of(old))) {
-            interruptions++;
-          }
-          assertThat(interruptions).isGreaterThanOrEqualTo(MIN_WRITES);
-        });
+    assertGoesBackWithoutAnOwner(old -> {
+      int interruptions = 0;
+      while (runUntilKilledAfterOneWrite(List.of(old))) {
+        interruptions++;
+      }
+      assertThat(interruptions).isGreaterThanOrEqualTo(MIN_WRITES);
+    });
   }
 
   /** The pod also has a generic ephemeral volume, which must survive. */

@@ -78,18 +78,17 @@ class OtherOperatorsTest {
     for (int i = 0; i <= peers; i++) {
       database.start("db-" + i, CONSENT);
       var pod = remediator.client().pods().inNamespace("shop").withName("db-" + i);
-      pod.edit(
-          old ->
-              old.edit()
-                  .editMetadata()
-                  .addNewOwnerReference()
-                  .withApiVersion("example.com/v1")
-                  .withKind("Cluster")
-                  .withName("db")
-                  .withUid("uid-db")
-                  .endOwnerReference()
-                  .endMetadata()
-                  .build());
+      pod.edit(old ->
+          old.edit()
+              .editMetadata()
+              .addNewOwnerReference()
+              .withApiVersion("example.com/v1")
+              .withKind("Cluster")
+              .withName("db")
+              .withUid("uid-db")
+              .endOwnerReference()
+              .endMetadata()
+              .build());
       remediator.markPodReady("db-" + i);
     }
     forbidListingCsiNodes();

@@ -166,11 +166,10 @@ class RemediatorRealTest {
     oldVolume.patch(capacity.formatted("2G")); // It fits, in another unit than the PVC's 1Gi.
 
     runGuide("### Go back", old);
-    cluster.await(
-        () ->
-            Optional.ofNullable(database.claim("db-1"))
-                .filter(claim -> old.equals(claim.getSpec().getVolumeName()))
-                .isPresent());
+    cluster.await(() ->
+        Optional.ofNullable(database.claim("db-1"))
+            .filter(claim -> old.equals(claim.getSpec().getVolumeName()))
+            .isPresent());
     awaitReadyPods(3);
     assertThat(database.reclaimPolicy(abandoned)).isEqualTo("Retain");
     assertThat(runGuide("### Find", old)).contains(abandoned).doesNotContain(old);

@@ -176,9 +176,8 @@ class StaleHealthTest {
 
   /** Waits for an Event with this text, and asserts that no replacement begins or continues. */
   private void assertIsBlocked(String message) {
-    database.runClusterUntil(
-        () ->
-            database.hasEventSaying(message) || database.eventReasons().contains("DeletingClaim"));
+    database.runClusterUntil(() ->
+        database.hasEventSaying(message) || database.eventReasons().contains("DeletingClaim"));
     assertThat(database.hasEventSaying(message)).as(message).isTrue();
     // A heartbeat that expires during the wait above would also end in STALE. So check that the
     // remediator did not first take the heartbeat for live, unless the test expects just that.

@@ -153,13 +153,12 @@ class UserStoriesTest {
       writer
           .plan(json, volume, reports, now)
           .write()
-          .ifPresent(
-              write -> {
-                String name = claim.name();
-                String response =
-                    cluster.patchStatus("persistentvolumeclaims", "shop", name, write.body());
-                write.completed(200, Map.of(), response);
-              });
+          .ifPresent(write -> {
+            String name = claim.name();
+            String response =
+                cluster.patchStatus("persistentvolumeclaims", "shop", name, write.body());
+            write.completed(200, Map.of(), response);
+          });
     }
   }
 
@@ -208,10 +207,9 @@ class UserStoriesTest {
   private List<String> dashboardShows(String status) {
     return cluster.list("persistentvolumeclaims").stream()
         .map(Claim::parse)
-        .filter(
-            claim ->
-                claim.health().conditions().stream()
-                    .anyMatch(condition -> condition.status().value().equals(status)))
+        .filter(claim ->
+            claim.health().conditions().stream()
+                .anyMatch(condition -> condition.status().value().equals(status)))
         .map(Claim::name)
         .toList();
   }

@@ -131,11 +131,10 @@ public record Mount(
     }
     return ESCAPE
         .matcher(field)
-        .replaceAll(
-            escape -> {
-              int character = Integer.parseInt(escape.group(1), /* radix= */ 8);
-              return Matcher.quoteReplacement(Character.toString(character));
-            });
+        .replaceAll(escape -> {
+          int character = Integer.parseInt(escape.group(1), /* radix= */ 8);
+          return Matcher.quoteReplacement(Character.toString(character));
+        });
   }
 
   public boolean isAt(Path path) {

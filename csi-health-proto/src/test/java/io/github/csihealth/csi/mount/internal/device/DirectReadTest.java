@@ -52,16 +52,15 @@ class DirectReadTest {
   @Test
   void eachAttemptGetsAWholeAlignedBlock() {
     assertThatIOException()
-        .isThrownBy(
-            () ->
-                DirectRead.readBlock(
-                    (buffer, position) -> {
-                      assertThat(buffer.remaining()).isEqualTo(BLOCK_BYTES);
-                      assertThat(buffer.alignmentOffset(buffer.position(), BLOCK_BYTES)).isZero();
-                      buffer.put((byte) 1); // The retry must not start after this byte.
-                      throw new IOException("Input/output error");
-                    },
-                    /* position= */ 0));
+        .isThrownBy(() ->
+            DirectRead.readBlock(
+                (buffer, position) -> {
+                  assertThat(buffer.remaining()).isEqualTo(BLOCK_BYTES);
+                  assertThat(buffer.alignmentOffset(buffer.position(), BLOCK_BYTES)).isZero();
+                  buffer.put((byte) 1); // The retry must not start after this byte.
+                  throw new IOException("Input/output error");
+                },
+                /* position= */ 0));
   }
 
   /**
@@ -83,11 +82,10 @@ class DirectReadTest {
           assertThat(buffer.flip()).isEqualTo(ByteBuffer.wrap(blockOf(disk)));
         };
     Future<?> read =
-        threads.submit(
-            () -> {
-              DirectRead.readBlock(device, /* position= */ 0);
-              return null;
-            });
+        threads.submit(() -> {
+          DirectRead.readBlock(device, /* position= */ 0);
+          return null;
+        });
     assertThat(isHanging.await(1, MINUTES)).isTrue();
     return read;
   }

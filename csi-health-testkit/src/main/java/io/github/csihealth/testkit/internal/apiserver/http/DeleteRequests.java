@@ -48,18 +48,17 @@ final class DeleteRequests {
   /** Deletes the objects that a list request with the same query returns, and returns that list. */
   ObjectNode deleteAll(ObjectKey scope, Query query, String body) {
     DeleteOptions options = options(query, body);
-    return store.exclusively(
-        () -> {
-          ObjectNode list = lists.list(scope, query);
-          for (JsonNode item : list.path("items")) {
-            String namespace = Json.metadata(item, "namespace");
-            delete(new ObjectKey(scope.type(), namespace, Json.metadata(item, "name")), options);
-          }
-          if (!options.isDryRun() && !list.path("items").isEmpty()) {
-            deleted.add(scope);
-          }
-          return list;
-        });
+    return store.exclusively(() -> {
+      ObjectNode list = lists.list(scope, query);
+      for (JsonNode item : list.path("items")) {
+        String namespace = Json.metadata(item, "namespace");
+        delete(new ObjectKey(scope.type(), namespace, Json.metadata(item, "name")), options);
+      }
+      if (!options.isDryRun() && !list.path("items").isEmpty()) {
+        deleted.add(scope);
+      }
+      return list;
+    });
   }
 
   /**

@@ -84,12 +84,8 @@ final class Discovery {
         .filter(type -> type.group().equals(name))
         .map(ResourceType::version)
         .distinct()
-        .forEach(
-            version ->
-                versions
-                    .addObject()
-                    .put("groupVersion", name + "/" + version)
-                    .put("version", version));
+        .forEach(version ->
+            versions.addObject().put("groupVersion", name + "/" + version).put("version", version));
     group.set("preferredVersion", versions.get(0));
     return group;
   }

@@ -28,16 +28,14 @@ final class DriverRegistrar {
   }
 
   void register(ObjectKey key, String driver) {
-    store.runExclusively(
-        () -> {
-          ObjectNode node = store.get(key).orElseGet(() -> create(key, driver));
-          boolean wasCreatedHere = createdUids.contains(Json.metadata(node, "uid"));
-          if (wasCreatedHere && !hasDriver(node, driver)) {
-            writes.patch(
-                WriteTarget.ofTest(key, WriteTarget.NO_SUBRESOURCE),
-                old -> withDriver(old, driver));
-          }
-        });
+    store.runExclusively(() -> {
+      ObjectNode node = store.get(key).orElseGet(() -> create(key, driver));
+      boolean wasCreatedHere = createdUids.contains(Json.metadata(node, "uid"));
+      if (wasCreatedHere && !hasDriver(node, driver)) {
+        writes.patch(
+            WriteTarget.ofTest(key, WriteTarget.NO_SUBRESOURCE), old -> withDriver(old, driver));
+      }
+    });
   }
 
   private static boolean hasDriver(ObjectNode node, String driver) {

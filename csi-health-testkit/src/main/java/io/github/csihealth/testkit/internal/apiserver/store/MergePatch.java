@@ -20,15 +20,14 @@ public final class MergePatch {
       patched.setAll(object);
     }
     properties(members)
-        .forEach(
-            member -> {
-              String name = member.getKey();
-              if (member.getValue().isNull()) {
-                patched.remove(name);
-              } else {
-                patched.set(name, apply(patched.path(name), member.getValue()));
-              }
-            });
+        .forEach(member -> {
+          String name = member.getKey();
+          if (member.getValue().isNull()) {
+            patched.remove(name);
+          } else {
+            patched.set(name, apply(patched.path(name), member.getValue()));
+          }
+        });
     return patched;
   }
 }

@@ -121,10 +121,9 @@ public final class ObjectStore {
    * listener must not change the store.
    */
   public synchronized void addListener(Consumer<Change> listener) {
-    objects.forEach(
-        (key, object) ->
-            listener.accept(
-                new Change(key, revision, /* before= */ null, object, /* isDeletion= */ false)));
+    objects.forEach((key, object) ->
+        listener.accept(
+            new Change(key, revision, /* before= */ null, object, /* isDeletion= */ false)));
     listeners.add(listener);
   }
 

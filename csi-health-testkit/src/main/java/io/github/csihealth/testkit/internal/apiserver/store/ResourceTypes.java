@@ -64,11 +64,10 @@ public final class ResourceTypes {
   }
 
   public Optional<ResourceType> find(String group, String version, String plural) {
-    return find(
-        type ->
-            type.plural().equals(plural)
-                && type.group().equals(group)
-                && type.version().equals(version));
+    return find(type ->
+        type.plural().equals(plural)
+            && type.group().equals(group)
+            && type.version().equals(version));
   }
 
   /** Searches the built-in resources first, because reading the stored definitions is slower. */

@@ -137,13 +137,12 @@ public final class Writes {
     if (!causes.isEmpty()) {
       throw ApiException.invalid(key, causes);
     }
-    return store.exclusively(
-        () -> {
-          if (store.get(key).isPresent()) {
-            throw ApiException.alreadyExists(key);
-          }
-          return store.put(key, created);
-        });
+    return store.exclusively(() -> {
+      if (store.get(key).isPresent()) {
+        throw ApiException.alreadyExists(key);
+      }
+      return store.put(key, created);
+    });
   }
 
   private static boolean hasGeneration(ResourceType type) {
@@ -208,16 +207,15 @@ public final class Writes {
         old ->
             ObjectNormalization.normalize(
                 key.type(), new ManagedFields(target, version).apply(old, configuration), version);
-    return store.exclusively(
-        () -> {
-          if (!target.isStatus() && store.get(key).isEmpty()) {
-            WritePreconditions.requireNoUid(key, configuration);
-            ObjectNode created = merge.apply(Json.object());
-            checkAndSetName(key, created);
-            return new Applied(create(key.type(), key.namespace(), created), /* isCreated= */ true);
-          }
-          return new Applied(update(target, merge), /* isCreated= */ false);
-        });
+    return store.exclusively(() -> {
+      if (!target.isStatus() && store.get(key).isEmpty()) {
+        WritePreconditions.requireNoUid(key, configuration);
+        ObjectNode created = merge.apply(Json.object());
+        checkAndSetName(key, created);
+        return new Applied(create(key.type(), key.namespace(), created), /* isCreated= */ true);
+      }
+      return new Applied(update(target, merge), /* isCreated= */ false);
+    });
   }
 
   /**
@@ -228,23 +226,22 @@ public final class Writes {
    */
   private ObjectNode update(WriteTarget target, UnaryOperator<ObjectNode> change) {
     ObjectKey key = target.key();
-    return store.exclusively(
-        () -> {
-          ObjectNode old = store.require(key);
-          ObjectNode changed = change.apply(old);
-          checkAndSetName(key, changed);
-          checkAndSetNamespace(objectAt(changed, "/metadata"), key.namespace());
-          WritePreconditions.checkResourceVersion(key, old, changed);
-          setServerControlledFields(target, changed, old);
-          if (target.isStatus() && changed.path(STATUS) instanceof ObjectNode status) {
-            new DroppedFields(status, old.path(STATUS)).drop(key.type(), version, healthEnabled);
-          }
-          requireValid(target, changed, old);
-          if (changed.path("metadata").has(DELETION_TIME) && !hasFinalizers(changed)) {
-            return store.remove(key, changed);
-          }
-          return changed.equals(old) ? old : store.put(key, changed);
-        });
+    return store.exclusively(() -> {
+      ObjectNode old = store.require(key);
+      ObjectNode changed = change.apply(old);
+      checkAndSetName(key, changed);
+      checkAndSetNamespace(objectAt(changed, "/metadata"), key.namespace());
+      WritePreconditions.checkResourceVersion(key, old, changed);
+      setServerControlledFields(target, changed, old);
+      if (target.isStatus() && changed.path(STATUS) instanceof ObjectNode status) {
+        new DroppedFields(status, old.path(STATUS)).drop(key.type(), version, healthEnabled);
+      }
+      requireValid(target, changed, old);
+      if (changed.path("metadata").has(DELETION_TIME) && !hasFinalizers(changed)) {
+        return store.remove(key, changed);
+      }
+      return changed.equals(old) ? old : store.put(key, changed);
+    });
   }
 
   private static void checkAndSetName(ObjectKey key, ObjectNode object) {
@@ -331,19 +328,18 @@ public final class Writes {
 
   /** Deletes an object, or marks it as being deleted while it has finalizers. */
   public ObjectNode delete(ObjectKey key, DeleteOptions options) {
-    return store.exclusively(
-        () -> {
-          ObjectNode old = store.require(key);
-          WritePreconditions.checkDeletion(key, old, options);
-          if (!hasFinalizers(old)) {
-            return options.isDryRun() ? old : store.remove(key, old);
-          }
-          if (old.path("metadata").has(DELETION_TIME)) {
-            return old;
-          }
-          ObjectNode marked = markedAsTerminating(old);
-          return options.isDryRun() ? marked : store.put(key, marked);
-        });
+    return store.exclusively(() -> {
+      ObjectNode old = store.require(key);
+      WritePreconditions.checkDeletion(key, old, options);
+      if (!hasFinalizers(old)) {
+        return options.isDryRun() ? old : store.remove(key, old);
+      }
+      if (old.path("metadata").has(DELETION_TIME)) {
+        return old;
+      }
+      ObjectNode marked = markedAsTerminating(old);
+      return options.isDryRun() ? marked : store.put(key, marked);
+    });
   }
 
   private ObjectNode markedAsTerminating(ObjectNode object) {

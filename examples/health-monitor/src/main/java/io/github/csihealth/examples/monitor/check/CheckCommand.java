@@ -74,13 +74,12 @@ public final class CheckCommand implements Callable<Integer> {
         return Stream.of(List.of(name, health, "<none>", "<none>"));
       }
       return conditions.stream()
-          .map(
-              condition ->
-                  List.of(
-                      name,
-                      condition.statusText(),
-                      condition.reason(),
-                      Errors.oneLine(condition.message())));
+          .map(condition ->
+              List.of(
+                  name,
+                  condition.statusText(),
+                  condition.reason(),
+                  Errors.oneLine(condition.message())));
     }
   }
 

@@ -191,10 +191,9 @@ final class DemoCommand implements Callable<Integer> {
     print("\n@|bold " + title + "|@");
     int listCallsBefore = driver.calls(listMethod());
     boolean hasExpectedHealth =
-        awaitStep.test(
-            () ->
-                driver.calls(listMethod()) > listCallsBefore + POLLS_TO_SETTLE
-                    && storedHealth().equals(expected));
+        awaitStep.test(() ->
+            driver.calls(listMethod()) > listCallsBefore + POLLS_TO_SETTLE
+                && storedHealth().equals(expected));
     printChanges(before, storedHealth());
     if (!hasExpectedHealth) {
       isAsExpected = false;
@@ -203,13 +202,12 @@ final class DemoCommand implements Callable<Integer> {
   }
 
   private void printChanges(Map<String, String> before, Map<String, String> after) {
-    after.forEach(
-        (claim, health) -> {
-          if (!health.equals(before.get(claim))) {
-            String markup = health.equals(HEALTHY) ? "@|green healthy|@" : "@|red " + health + "|@";
-            print("  PVC shop/" + claim + ": " + markup);
-          }
-        });
+    after.forEach((claim, health) -> {
+      if (!health.equals(before.get(claim))) {
+        String markup = health.equals(HEALTHY) ? "@|green healthy|@" : "@|red " + health + "|@";
+        print("  PVC shop/" + claim + ": " + markup);
+      }
+    });
   }
 
   /** Returns the stored conditions of each PVC as text, by the PVC's name. */

@@ -115,26 +115,23 @@ public final class MainCommand {
     program.registerConverter(SecretName.class, SecretName::parse);
     program.registerConverter(Path.class, MainCommand::toPath);
     // A flag's environment variable replaces its default, unless the variable is unset or empty.
-    program.setDefaultValueProvider(
-        argument ->
-            environmentVariableOf(argument)
-                .map(environment::get)
-                .filter(value -> !value.isEmpty())
-                .orElse(null));
+    program.setDefaultValueProvider(argument ->
+        environmentVariableOf(argument)
+            .map(environment::get)
+            .filter(value -> !value.isEmpty())
+            .orElse(null));
   }
 
   private static void configureErrorHandling(CommandLine program) {
-    program.setParameterExceptionHandler(
-        (e, unused) -> {
-          String command = e.getCommandLine().getCommandSpec().qualifiedName();
-          String message = e.getMessage() + " (see " + command + " --help)";
-          return reportError(e.getCommandLine(), Code.USAGE, message);
-        });
-    program.setExecutionExceptionHandler(
-        (e, command, parsed) ->
-            e instanceof ExitException exit
-                ? reportError(command, exit.code, exit.getMessage())
-                : reportError(command, Code.FAILED, Errors.describe(e)));
+    program.setParameterExceptionHandler((e, unused) -> {
+      String command = e.getCommandLine().getCommandSpec().qualifiedName();
+      String message = e.getMessage() + " (see " + command + " --help)";
+      return reportError(e.getCommandLine(), Code.USAGE, message);
+    });
+    program.setExecutionExceptionHandler((e, command, parsed) ->
+        e instanceof ExitException exit
+            ? reportError(command, exit.code, exit.getMessage())
+            : reportError(command, Code.FAILED, Errors.describe(e)));
   }
 
   private static Path toPath(String text) {

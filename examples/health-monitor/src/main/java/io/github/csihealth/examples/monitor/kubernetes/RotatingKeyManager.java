@@ -39,11 +39,10 @@ final class RotatingKeyManager extends X509ExtendedKeyManager {
   static SSLContext sslContext(TrustManager trust, Credentials credentials) {
     var keys = new RotatingKeyManager(load(credentials.getOrRefresh()));
     SSLContext context = SSLUtils.sslContext(new KeyManager[] {keys}, new TrustManager[] {trust});
-    credentials.onNewCertificate(
-        value -> {
-          keys.current = load(value);
-          invalidate(context.getClientSessionContext());
-        });
+    credentials.onNewCertificate(value -> {
+      keys.current = load(value);
+      invalidate(context.getClientSessionContext());
+    });
     return context;
   }
 

@@ -21,10 +21,9 @@ public final class UpstreamSidecar {
    */
   public static boolean hasWritten(JsonNode claim) {
     return Streams.stream(claim.at("/metadata/managedFields"))
-        .anyMatch(
-            entry ->
-                entry.path("manager").asText().equals(NAME)
-                    && entry.at("/fieldsV1/f:status").has("f:healthStatus"));
+        .anyMatch(entry ->
+            entry.path("manager").asText().equals(NAME)
+                && entry.at("/fieldsV1/f:status").has("f:healthStatus"));
   }
 
   /** Whether a container of this pod runs the upstream sidecar's image, from any registry. */

@@ -156,17 +156,15 @@ public final class NodeAgent implements AutoCloseable {
     return Informer.builder(api, "/api/v1/pods")
         .fieldSelector("spec.nodeName=" + node)
         .onChange(
-            dispatcher.waking(
-                pod -> {
-                  podMountsByUid.put(pod.at("/metadata/uid").asText(), PodMounts.of(pod));
-                  controller.observePod(pod);
-                }))
+            dispatcher.waking(pod -> {
+              podMountsByUid.put(pod.at("/metadata/uid").asText(), PodMounts.of(pod));
+              controller.observePod(pod);
+            }))
         .onDelete(
-            dispatcher.waking(
-                id -> {
-                  controller.forgetPod(id.uid());
-                  podMountsByUid.remove(id.uid());
-                }))
+            dispatcher.waking(id -> {
+              controller.forgetPod(id.uid());
+              podMountsByUid.remove(id.uid());
+            }))
         .build();
   }
 

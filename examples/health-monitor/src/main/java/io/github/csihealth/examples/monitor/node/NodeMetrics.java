@@ -127,9 +127,8 @@ public final class NodeMetrics implements MultiCollector {
             .help("1 if the driver responded to its last poll.");
     reachabilityByDriver
         .get()
-        .forEach(
-            (driver, isUp) ->
-                gauge.dataPoint(point(nodeLabel.add("driver_name", driver), isUp ? 1 : 0)));
+        .forEach((driver, isUp) ->
+            gauge.dataPoint(point(nodeLabel.add("driver_name", driver), isUp ? 1 : 0)));
     return gauge.build();
   }
 
@@ -137,13 +136,12 @@ public final class NodeMetrics implements MultiCollector {
     return Stream.concat(
             controller.health(volume.pod.uid(), volume.spec.name()).conditions().stream(),
             volume.extraConditions.stream())
-        .map(
-            condition ->
-                labels(volume.driver, condition.status().value(), condition.reason())
-                    .add("namespace", volume.pod.namespace())
-                    .add("pod", volume.pod.name())
-                    .add("volume", volume.spec.name())
-                    .add("persistentvolumeclaim", volume.spec.claimName()));
+        .map(condition ->
+            labels(volume.driver, condition.status().value(), condition.reason())
+                .add("namespace", volume.pod.namespace())
+                .add("pod", volume.pod.name())
+                .add("volume", volume.spec.name())
+                .add("persistentvolumeclaim", volume.spec.claimName()));
   }
 
   private Stream<Labels> seriesOfStorage(String driver, StorageHealthStatus health) {

@@ -51,12 +51,11 @@ public final class Metrics {
   /** Replaces the placeholder samples with those of a monitor that has started. */
   public void bindTo(HealthMonitor monitor) {
     samples = monitor::metrics;
-    monitor.onObservation(
-        sample ->
-            histograms
-                .computeIfAbsent(sample.metric(), this::registerHistogram)
-                .labelValues(sample.labelValues().toArray(String[]::new))
-                .observe(sample.value()));
+    monitor.onObservation(sample ->
+        histograms
+            .computeIfAbsent(sample.metric(), this::registerHistogram)
+            .labelValues(sample.labelValues().toArray(String[]::new))
+            .observe(sample.value()));
   }
 
   /**
@@ -109,18 +108,16 @@ public final class Metrics {
     }
     if (metric.type() == Metric.Type.COUNTER) {
       var counter = CounterSnapshot.builder().name(name).help(metric.help());
-      series.forEach(
-          each ->
-              counter.dataPoint(
-                  new CounterDataPointSnapshot(
-                      each.value(), labels(each), /* exemplar= */ null, NO_CREATED_TIMESTAMP)));
+      series.forEach(each ->
+          counter.dataPoint(
+              new CounterDataPointSnapshot(
+                  each.value(), labels(each), /* exemplar= */ null, NO_CREATED_TIMESTAMP)));
       return counter.build();
     }
     var gauge = GaugeSnapshot.builder().name(name).help(metric.help());
-    series.forEach(
-        each ->
-            gauge.dataPoint(
-                new GaugeDataPointSnapshot(each.value(), labels(each), /* exemplar= */ null)));
+    series.forEach(each ->
+        gauge.dataPoint(
+            new GaugeDataPointSnapshot(each.value(), labels(each), /* exemplar= */ null)));
     return gauge.build();
   }
 

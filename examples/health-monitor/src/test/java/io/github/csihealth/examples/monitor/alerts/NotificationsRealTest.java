@@ -174,10 +174,9 @@ class NotificationsRealTest {
       throws IOException {
     String jobs =
         TARGETS.stream()
-            .map(
-                name ->
-                    "{job_name: %s, metrics_path: /metrics/%1$s, honor_labels: true, static_configs: [{targets: ['%s']}]}"
-                        .formatted(name, peerAddress))
+            .map(name ->
+                "{job_name: %s, metrics_path: /metrics/%1$s, honor_labels: true, static_configs: [{targets: ['%s']}]}"
+                    .formatted(name, peerAddress))
             .collect(Collectors.joining(", "));
     writeWithShortMinutes(
         folder.resolve("rules.yaml"), Files.readString(Path.of("chart/volume-alerts.yaml")));
@@ -208,9 +207,8 @@ class NotificationsRealTest {
     boolean isRestarting = target.equals("restarted") && AGENT_IS_DOWN.contains(now);
     String samples =
         Stream.concat(NOTIFYING.stream(), QUIET.stream())
-            .filter(
-                fault ->
-                    fault.target().equals(target) && fault.from() <= now && now < fault.until())
+            .filter(fault ->
+                fault.target().equals(target) && fault.from() <= now && now < fault.until())
             .map(Fault::sample)
             .collect(Collectors.joining());
     exchange.getResponseHeaders().set("Content-Type", "text/plain; version=0.0.4");

@@ -36,18 +36,18 @@ public final class Prometheus implements AutoCloseable {
     Files.writeString(
         folder.resolve("config.yaml"),
         """
-            global: {scrape_interval: 1s, evaluation_interval: 1s}
-            rule_files: [rules.yaml]
-            scrape_configs:
-              - job_name: csi-health/csi-health-monitor
-                honor_labels: %s
-                scrape_native_histograms: %s
-                static_configs:
-                  - targets: ["127.0.0.1:%d"]
-                    labels: {namespace: csi-health, pod: driver-0, container: health-monitor}
-                  - targets: ["127.0.0.1:%d"]
-                    labels: {job: node, namespace: csi-health-node, pod: agent-0}
-            """
+        global: {scrape_interval: 1s, evaluation_interval: 1s}
+        rule_files: [rules.yaml]
+        scrape_configs:
+          - job_name: csi-health/csi-health-monitor
+            honor_labels: %s
+            scrape_native_histograms: %s
+            static_configs:
+              - targets: ["127.0.0.1:%d"]
+                labels: {namespace: csi-health, pod: driver-0, container: health-monitor}
+              - targets: ["127.0.0.1:%d"]
+                labels: {job: node, namespace: csi-health-node, pod: agent-0}
+        """
             .formatted(honorsLabels, !honorsLabels, target, node.getAddress().getPort()));
     server = new ToolServer("prometheus", folder);
   }

@@ -52,10 +52,9 @@ public final class ToolServer implements AutoCloseable {
     Map<String, Integer> seconds = Map.of("s", 1, "m", 60, "h", 3600, "d", 86_400);
     return Pattern.compile("\\b(\\d+)([smhd])\\b")
         .matcher(text)
-        .replaceAll(
-            time ->
-                Long.parseLong(time.group(1)) * seconds.get(time.group(2)) * minute.toMillis() / 60
-                    + "ms");
+        .replaceAll(time ->
+            Long.parseLong(time.group(1)) * seconds.get(time.group(2)) * minute.toMillis() / 60
+                + "ms");
   }
 
   String address() {

@@ -261,12 +261,11 @@ class UncheckedVolumesRealTest {
   /** A health list fails as a whole. A legacy list and a custom source omit the volumes. */
   private void breakChecks(Source source, List<String> volumes, Failure failure) {
     if (failure == Failure.UNKNOWN_HEALTH) {
-      volumes.forEach(
-          name ->
-              driver.setHealth(
-                  name,
-                  FakeDriver.entry(
-                      VolumeHealthErrorType.UNKNOWN_VOLUME_HEALTH_TYPE, "HealthUnknown", "")));
+      volumes.forEach(name ->
+          driver.setHealth(
+              name,
+              FakeDriver.entry(
+                  VolumeHealthErrorType.UNKNOWN_VOLUME_HEALTH_TYPE, "HealthUnknown", "")));
       volumes.forEach(name -> customReports.put(name, VolumeHealthReport.UNKNOWN));
       return;
     }

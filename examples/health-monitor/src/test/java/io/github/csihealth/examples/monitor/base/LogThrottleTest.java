@@ -42,12 +42,10 @@ class LogThrottleTest {
   @Test
   void oldProblemsDoNotHideANewOne() {
     List<Integer> minutes =
-        loggedMinutes(
-            now -> {
-              List.of("a", "b", "c", "d", "e").forEach(old -> throttle.tryAcquire("topic", old));
-              return now >= 45
-                  && throttle.tryAcquire("topic", "new"); // It first occurs in minute 45.
-            });
+        loggedMinutes(now -> {
+          List.of("a", "b", "c", "d", "e").forEach(old -> throttle.tryAcquire("topic", old));
+          return now >= 45 && throttle.tryAcquire("topic", "new"); // It first occurs in minute 45.
+        });
     assertThat(minutes).startsWith(45);
   }
 }

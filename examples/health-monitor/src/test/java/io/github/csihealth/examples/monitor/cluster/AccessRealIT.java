@@ -66,9 +66,8 @@ class AccessRealIT {
     assertThat(
             requests.stream()
                 .map(request -> request.path("verb").asText() + " " + resource(request))
-                .filter(
-                    permission ->
-                        !permission.equals("create selfsubjectaccessreviews")) // Open to all.
+                .filter(permission ->
+                    !permission.equals("create selfsubjectaccessreviews")) // Open to all.
                 .collect(Collectors.toSet()))
         .isEqualTo(grantedPermissions());
   }

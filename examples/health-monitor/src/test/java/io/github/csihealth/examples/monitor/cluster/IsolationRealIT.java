@@ -35,7 +35,8 @@ class IsolationRealIT {
   private static final String LONG_AND_DEEP_METADATA =
       """
       {"metadata": {"managedFields": [{"manager": "tool", "operation": "Update", "apiVersion": "v1",
-        "fieldsType": "FieldsV1", "fieldsV1": {"f:%s": %s}}]}}"""
+        "fieldsType": "FieldsV1", "fieldsV1": {"f:%s": %s}}]}}\
+      """
           .formatted(LONG_KEY, "{\"f:a\":".repeat(3000) + "{}" + "}".repeat(3000));
 
   private final RealCluster cluster = new RealCluster();
@@ -103,7 +104,8 @@ class IsolationRealIT {
         """
         {"metadata": {"name": "%1$s", "labels": {"app": "%1$s"}},
          "spec": {"containers": [{"name": "app", "image": "app"}],
-           "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "%1$s"}}]}}"""
+           "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "%1$s"}}]}}\
+        """
             .formatted(name);
     assertThat(admin.post(path + "/pods", pod).code()).isEqualTo(201);
     for (String resource : List.of("/pods/", "/persistentvolumeclaims/")) {

@@ -73,10 +73,9 @@ class NodePermissionsRealIT {
     assertMayWriteItsAnnotation(agent, pod);
     assertMayWriteItsAnnotation(
         agent,
-        createRunningPod(
-            bare ->
-                bare.setMetadata(
-                    new ObjectMetaBuilder().withNamespace("default").withName("bare").build())));
+        createRunningPod(bare ->
+            bare.setMetadata(
+                new ObjectMetaBuilder().withNamespace("default").withName("bare").build())));
     assertMayChangeNothingElse(agent, pod);
     assertWritesNeedANode(agent, pod);
     assertMayWriteOnlyItsOwnLease(agent);
@@ -226,10 +225,8 @@ class NodePermissionsRealIT {
             "persistentvolumes [] [] [get]",
             "events [] [] [create patch list]");
     for (String pvc : List.of("data", "data/status")) {
-      assertThatThrownBy(
-              () ->
-                  agent.raw(
-                      "/api/v1/namespaces/default/persistentvolumeclaims/" + pvc, "PATCH", "{}"))
+      assertThatThrownBy(() ->
+              agent.raw("/api/v1/namespaces/default/persistentvolumeclaims/" + pvc, "PATCH", "{}"))
           .hasMessageContaining("cannot patch resource \"persistentvolumeclaims");
     }
   }

@@ -46,11 +46,10 @@ class DriverCallsIT {
     assertThat(sidecar.driver.calls(LIST_VOLUME_HEALTH)).isPositive();
     assertThat(sidecar.getCallsFor("called")).isPositive();
     assertThat(recordedCalls(sidecar.driver))
-        .allSatisfy(
-            call -> {
-              assertThat(call.timeLeft()).as(call.method()).isPresent();
-              assertThat(call.authority()).isEqualTo("localhost");
-            });
+        .allSatisfy(call -> {
+          assertThat(call.timeLeft()).as(call.method()).isPresent();
+          assertThat(call.authority()).isEqualTo("localhost");
+        });
   }
 
   @Test

@@ -69,13 +69,12 @@ class ApiConnectionTest {
   void aStalledResponseTimesOut(boolean hasHeaders) throws Exception {
     config.withRequestTimeout(200);
     KubernetesApi api =
-        serve(
-            exchange -> {
-              if (hasHeaders) {
-                exchange.sendResponseHeaders(200, 10); // The ten bytes never come.
-                exchange.getResponseBody().flush();
-              }
-            });
+        serve(exchange -> {
+          if (hasHeaders) {
+            exchange.sendResponseHeaders(200, 10); // The ten bytes never come.
+            exchange.getResponseBody().flush();
+          }
+        });
     assertThatThrownBy(() -> api.send("GET", "/", "", ""))
         .isInstanceOf(SocketTimeoutException.class)
         .hasMessage("no response within 200 ms");
@@ -86,11 +85,10 @@ class ApiConnectionTest {
     var requests = new AtomicInteger();
     config
         .withRequestTimeout(100)
-        .withOauthTokenProvider(
-            () -> {
-              outlastRequestTimeout(100);
-              return "late";
-            });
+        .withOauthTokenProvider(() -> {
+          outlastRequestTimeout(100);
+          return "late";
+        });
     KubernetesApi api = serve(exchange -> requests.incrementAndGet());
     assertThatThrownBy(() -> api.send("PUT", "/", "a/b", "{}"))
         .isInstanceOf(SocketTimeoutException.class);
@@ -120,23 +118,21 @@ class ApiConnectionTest {
     config.withOauthToken("t").withImpersonateUsername("Zoë").withImpersonateGroups("a", "b");
     var received = new CopyOnWriteArrayList<Headers>();
     KubernetesApi api =
-        serve(
-            exchange -> {
-              received.add(exchange.getRequestHeaders());
-              exchange.sendResponseHeaders(404, -1);
-              exchange.close();
-            });
+        serve(exchange -> {
+          received.add(exchange.getRequestHeaders());
+          exchange.sendResponseHeaders(404, -1);
+          exchange.close();
+        });
     api.send("GET", "/", "", "");
     assertThat(received)
         .singleElement()
-        .satisfies(
-            headers -> {
-              assertThat(headers.get("Authorization")).containsExactly("Bearer t");
-              assertThat(headers.get("Impersonate-Group")).containsExactly("a", "b");
-              // It is sent as UTF-8, and the JDK's server decodes it as ISO-8859-1.
-              assertThat(headers.get("Impersonate-User"))
-                  .containsExactly(new String("Zoë".getBytes(UTF_8), ISO_8859_1));
-            });
+        .satisfies(headers -> {
+          assertThat(headers.get("Authorization")).containsExactly("Bearer t");
+          assertThat(headers.get("Impersonate-Group")).containsExactly("a", "b");
+          // It is sent as UTF-8, and the JDK's server decodes it as ISO-8859-1.
+          assertThat(headers.get("Impersonate-User"))
+              .containsExactly(new String("Zoë".getBytes(UTF_8), ISO_8859_1));
+        });
   }
 
   @Test

@@ -42,13 +42,13 @@ public final class KubeconfigFixture implements AutoCloseable {
   /** Returns a kubeconfig whose context "x" has the cluster "c" and the user "u", given in YAML. */
   public static String text(String cluster, String user) {
     return """
-        apiVersion: v1
-        kind: Config
-        clusters: [{name: c, cluster: %s}]
-        contexts: [{name: x, context: {cluster: c, user: u}}]
-        users: [{name: u, user: %s}]
-        current-context: x
-        """
+    apiVersion: v1
+    kind: Config
+    clusters: [{name: c, cluster: %s}]
+    contexts: [{name: x, context: {cluster: c, user: u}}]
+    users: [{name: u, user: %s}]
+    current-context: x
+    """
         .formatted(cluster, user);
   }
 

@@ -88,16 +88,14 @@ class KubeconfigTest {
   void aProxyIsUsedForHttpsToo() throws Exception {
     try (var proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       var firstLine =
-          CompletableFuture.supplyAsync(
-              () -> {
-                try (var connection = proxy.accept()) {
-                  return new String(
-                      connection.getInputStream().readNBytes("CONNECT 127.0.0.9:6443".length()),
-                      UTF_8);
-                } catch (IOException e) {
-                  throw new AssertionError(e);
-                }
-              });
+          CompletableFuture.supplyAsync(() -> {
+            try (var connection = proxy.accept()) {
+              return new String(
+                  connection.getInputStream().readNBytes("CONNECT 127.0.0.9:6443".length()), UTF_8);
+            } catch (IOException e) {
+              throw new AssertionError(e);
+            }
+          });
       String cluster =
           "{server: 'https://127.0.0.9:6443', proxy-url: 'http://127.0.0.1:%s'}"
               .formatted(proxy.getLocalPort());
@@ -148,10 +146,10 @@ class KubeconfigTest {
       delimiter = '|',
       textBlock =
           """
-      {tokenFile: missing, token: inline}       | Bearer inline
-      {token: "", username: u, password: p}     | Basic dTpw
-      {tokenFile: "", username: u, password: p} | Basic dTpw
-      """)
+          {tokenFile: missing, token: inline}       | Bearer inline
+          {token: "", username: u, password: p}     | Basic dTpw
+          {tokenFile: "", username: u, password: p} | Basic dTpw
+          """)
   void unusableCredentialsYieldToOthers(String user, String header) throws Exception {
     assertThat(authorizationSentFor(user)).isEqualTo(header);
   }

@@ -160,13 +160,12 @@ final class AgentFixture implements AutoCloseable {
             /* timeout= */ Duration.ofMinutes(5));
     agent = new NodeAgent(connection, settings, lease);
     result =
-        thread.submit(
-            () -> {
-              try (NodeAgent running = agent) {
-                running.run();
-              }
-              return true;
-            });
+        thread.submit(() -> {
+          try (NodeAgent running = agent) {
+            running.run();
+          }
+          return true;
+        });
   }
 
   /** Waits until the agent exits by itself, and returns the cause. */
@@ -217,14 +216,13 @@ final class AgentFixture implements AutoCloseable {
   List<String> conditions() {
     return points("csi_health_node_volume_status")
         .map(DataPointSnapshot::getLabels)
-        .map(
-            labels ->
-                String.join(
-                    " ",
-                    labels.get("pod"),
-                    labels.get("status"),
-                    labels.get("reason"),
-                    labels.get("driver_name")))
+        .map(labels ->
+            String.join(
+                " ",
+                labels.get("pod"),
+                labels.get("status"),
+                labels.get("reason"),
+                labels.get("driver_name")))
         .toList();
   }
 

@@ -107,9 +107,8 @@ class AgentHandoverTest {
     server.failNext(
         Integer.MAX_VALUE,
         ApiRequest.matching("list", "events", "")
-            .and(
-                request ->
-                    request.query().contains("involvedObject.uid") && lists.incrementAndGet() > 1),
+            .and(request ->
+                request.query().contains("involvedObject.uid") && lists.incrementAndGet() > 1),
         Fault.status(503, "ServiceUnavailable"));
 
     agent.startWithLease();

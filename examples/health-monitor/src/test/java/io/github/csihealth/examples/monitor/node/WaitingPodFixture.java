@@ -68,12 +68,12 @@ final class WaitingPodFixture {
     return (ObjectNode)
         Yaml.parse(
             """
-        {"kind": "Pod", "metadata": {"namespace": "shop", "name": "%s"},
-         "spec": {"nodeName": "node", "containers": [{"volumeMounts": [{"name": "data", "mountPath": "/data"}]}],
-           "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}]},
-         "status": {"phase": "%s", "conditions": [
-           {"type": "PodReadyToStartContainers", "status": "%s", "lastTransitionTime": "%s"}]}}
-        """
+            {"kind": "Pod", "metadata": {"namespace": "shop", "name": "%s"},
+             "spec": {"nodeName": "node", "containers": [{"volumeMounts": [{"name": "data", "mountPath": "/data"}]}],
+               "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}]},
+             "status": {"phase": "%s", "conditions": [
+               {"type": "PodReadyToStartContainers", "status": "%s", "lastTransitionTime": "%s"}]}}
+            """
                 .formatted(name, phase, hasSandbox, Instant.now().minus(age)));
   }
 

@@ -67,15 +67,13 @@ class DriverConnectorTest {
   void waitsIndefinitelyForAStartingDriver() {
     fake.stop();
     var driver =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                return new DriverConnector(socket, SHORT_TIMEOUT)
-                    .connectWhenReady(why -> reason = why);
-              } catch (ExitException | InterruptedException e) {
-                throw new AssertionError(e);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> {
+          try {
+            return new DriverConnector(socket, SHORT_TIMEOUT).connectWhenReady(why -> reason = why);
+          } catch (ExitException | InterruptedException e) {
+            throw new AssertionError(e);
+          }
+        });
     awaitReason("no driver listens on " + fake.endpoint());
     fake.fail(PROBE, Status.UNAVAILABLE).fail(GET_PLUGIN_INFO, Status.UNAVAILABLE).restart();
     awaitReason("does not respond as a CSI driver (UNAVAILABLE)");

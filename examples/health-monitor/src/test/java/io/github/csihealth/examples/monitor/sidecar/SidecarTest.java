@@ -144,10 +144,9 @@ class SidecarTest {
     eventually("it is ready", () -> readiness().startsWith("ok"));
     assertThat(monitor.stop().err().lines().filter(line -> line.contains("both sidecars")))
         .hasSize(warns ? 1 : 0)
-        .allMatch(
-            line ->
-                line.contains(
-                    "--leader-election-lease-name=external-health-monitor-leader-csi-disk-example-com "));
+        .allMatch(line ->
+            line.contains(
+                "--leader-election-lease-name=external-health-monitor-leader-csi-disk-example-com "));
   }
 
   /** As with a client certificate from another authority. */

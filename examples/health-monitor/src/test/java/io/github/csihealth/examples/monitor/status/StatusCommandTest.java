@@ -121,11 +121,10 @@ class StatusCommandTest {
     assertThat(
             conditionsAndSummary(status())
                 // The names of PVs and the ages vary.
-                .map(
-                    line ->
-                        line.replaceAll("pvc-\\S+", "pvc")
-                            .replaceAll(" +", " ")
-                            .replaceAll(" \\d+d ", " days ")))
+                .map(line ->
+                    line.replaceAll("pvc-\\S+", "pvc")
+                        .replaceAll(" +", " ")
+                        .replaceAll(" \\d+d ", " days ")))
         .containsExactly(
             "KIND NAMESPACE NAME VOLUME/DRIVER STATUS REASON FROM AGE MESSAGE",
             "PersistentVolumeClaim shop orders pvc Inaccessible Because status days one [31m two",

@@ -224,7 +224,8 @@ class StatusReportTest {
                   + "?fieldManager=csi-external-health-monitor-controller",
               "application/merge-patch+json",
               """
-              {"status": {"healthStatus": {"healthConditions": [{"status": "Degraded", "reason": "Slow"}]}}}""");
+              {"status": {"healthStatus": {"healthConditions": [{"status": "Degraded", "reason": "Slow"}]}}}\
+              """);
     }
     JsonNode report = JSON.readTree(status("-o", "json").out());
     assertThat(report.at("/drivers/0/writer").asText()).startsWith("csi-external-health-monitor");

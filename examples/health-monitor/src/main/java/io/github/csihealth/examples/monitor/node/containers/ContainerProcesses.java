@@ -33,9 +33,8 @@ final class ContainerProcesses {
     /** Whether a mount table is that of this container, because it has the termination log. */
     boolean ownsMountTable(List<MountEntry> table) {
       return table.stream()
-          .anyMatch(
-              mount ->
-                  mount.point().equals(container.terminationLog()) && HostMounts.isIn(mount, logs));
+          .anyMatch(mount ->
+              mount.point().equals(container.terminationLog()) && HostMounts.isIn(mount, logs));
     }
   }
 

@@ -13,9 +13,8 @@ public record Exclusions(Set<String> drivers, Set<String> labels) {
   /** Whether the labels of a pod or PVC include an excluded one. */
   public boolean matches(Map<String, String> actual) {
     return actual.entrySet().stream()
-        .anyMatch(
-            label ->
-                labels.contains(label.getKey())
-                    || labels.contains(label.getKey() + "=" + label.getValue()));
+        .anyMatch(label ->
+            labels.contains(label.getKey())
+                || labels.contains(label.getKey() + "=" + label.getValue()));
   }
 }

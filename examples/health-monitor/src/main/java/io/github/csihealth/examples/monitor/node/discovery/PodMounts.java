@@ -144,10 +144,9 @@ public record PodMounts(
 
   private static Set<String> readOnlySourcesOf(JsonNode pod) {
     return Streams.stream(pod.at("/spec/volumes"))
-        .filter(
-            volume ->
-                volume.at("/csi/readOnly").asBoolean()
-                    || volume.at("/persistentVolumeClaim/readOnly").asBoolean())
+        .filter(volume ->
+            volume.at("/csi/readOnly").asBoolean()
+                || volume.at("/persistentVolumeClaim/readOnly").asBoolean())
         .map(volume -> volume.path("name").asText())
         .collect(ImmutableSet.toImmutableSet());
   }

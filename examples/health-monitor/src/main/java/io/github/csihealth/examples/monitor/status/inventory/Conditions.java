@@ -29,9 +29,8 @@ public final class Conditions {
     var all = new ArrayList<Condition>();
     claim
         .healthByPlace()
-        .forEach(
-            (place, health) ->
-                all.addAll(ofClaim(claim, health, Place.of(place), NO_REPORTING_NODE)));
+        .forEach((place, health) ->
+            all.addAll(ofClaim(claim, health, Place.of(place), NO_REPORTING_NODE)));
     claim
         .nodeHealth()
         .forEach((node, health) -> all.addAll(ofClaim(claim, health, Place.CSI_ADDONS, node)));

@@ -44,15 +44,15 @@ final class HeldMountsFixture {
       (ObjectNode)
           Yaml.parse(
               """
-        metadata: {uid: "1"}
-        spec:
-          volumes: [{name: data, persistentVolumeClaim: {claimName: orders}}]
-          initContainers: [{name: sidecar}]
-          containers: [{name: app, volumeMounts: [{name: data, mountPath: /data}]}]
-        status:
-          containerStatuses: [{name: app, containerID: "0", state: {running: {startedAt: "1970-01-01T00:00:00Z"}}}]
-          initContainerStatuses: [{name: sidecar, restartCount: 1}]
-        """);
+              metadata: {uid: "1"}
+              spec:
+                volumes: [{name: data, persistentVolumeClaim: {claimName: orders}}]
+                initContainers: [{name: sidecar}]
+                containers: [{name: app, volumeMounts: [{name: data, mountPath: /data}]}]
+              status:
+                containerStatuses: [{name: app, containerID: "0", state: {running: {startedAt: "1970-01-01T00:00:00Z"}}}]
+                initContainerStatuses: [{name: sidecar, restartCount: 1}]
+              """);
 
   /** The lines of the host's mount table by their mount point, from the lowest mount up. */
   private final ListMultimap<Path, String> hostMounts =

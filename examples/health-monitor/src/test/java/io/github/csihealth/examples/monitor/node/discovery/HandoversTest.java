@@ -117,9 +117,9 @@ class HandoversTest {
         new JsonMapper()
             .readTree(
                 """
-                  {"metadata": {"namespace": "shop", "name": "db", "uid": "1"}, "status": {"phase": "Pending"},
-                   "spec": {"nodeName": "node", "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}]}}
-                  """);
+                {"metadata": {"namespace": "shop", "name": "db", "uid": "1"}, "status": {"phase": "Pending"},
+                 "spec": {"nodeName": "node", "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}]}}
+                """);
     Pod pod = Pod.fromTree(json);
     return new AwaitedVolume(
         pod,

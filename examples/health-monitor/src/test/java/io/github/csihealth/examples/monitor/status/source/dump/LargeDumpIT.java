@@ -97,9 +97,9 @@ class LargeDumpIT {
         text
             + end
             + """
-        "kind": "PersistentVolumeClaim", "metadata": {"name": "data"},
-        "status": {"healthStatus": {"healthConditions": [{"status": "Degraded", "reason": "ReplicaDown"}]}}}
-        """
+            "kind": "PersistentVolumeClaim", "metadata": {"name": "data"},
+            "status": {"healthStatus": {"healthConditions": [{"status": "Degraded", "reason": "ReplicaDown"}]}}}
+            """
                 .replace('\n', ' '));
     assertAllAreShown(1);
   }
