@@ -207,7 +207,7 @@ record JsonPart(JsonNode node, Supplier<String> path, JsonProblems sharedProblem
       return hasUnreadableText(field);
     }
     try {
-      Instant unused = parseTime(text);
+      var _ = parseTime(text);
       return false;
     } catch (DateTimeException e) {
       return true;

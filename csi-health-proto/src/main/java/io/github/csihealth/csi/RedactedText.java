@@ -134,21 +134,21 @@ public final class RedactedText {
   }
 
   private static void appendValue(StringBuilder text, @Nullable Object value) {
-    if (value instanceof Message message) {
-      append(text, message);
-    } else if (value instanceof List<?> list) {
-      text.append('[');
-      String separator = "";
-      for (Object item : list) {
-        text.append(separator);
-        appendValue(text, item);
-        separator = ", ";
+    switch (value) {
+      case Message message -> append(text, message);
+      case List<?> list -> {
+        text.append('[');
+        String separator = "";
+        for (Object item : list) {
+          text.append(separator);
+          appendValue(text, item);
+          separator = ", ";
+        }
+        text.append(']');
       }
-      text.append(']');
-    } else if (value instanceof String string) {
-      text.append('"').append(string.replace("\n", "\\n").replace("\r", "\\r")).append('"');
-    } else {
-      text.append(value);
+      case String string ->
+          text.append('"').append(string.replace("\n", "\\n").replace("\r", "\\r")).append('"');
+      case null, default -> text.append(value);
     }
   }
 

@@ -39,8 +39,7 @@ public record ApiAnswer(int status, Map<String, List<String>> headers, String bo
         .flatMap(header -> header.getValue().stream())
         .map(Longs::tryParse)
         .filter(Objects::nonNull)
-        .map(seconds ->
-            Duration.ofSeconds(Longs.constrainToRange(seconds, 0, MAX_RETRY_AFTER_SECONDS)))
+        .map(seconds -> Duration.ofSeconds(Math.clamp(seconds, 0, MAX_RETRY_AFTER_SECONDS)))
         .findFirst()
         .orElse(Duration.ZERO);
   }

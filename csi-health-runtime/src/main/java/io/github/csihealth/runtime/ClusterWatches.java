@@ -63,7 +63,7 @@ final class ClusterWatches {
     for (String namespace : reader.trustedNamespaces()) {
       watch(Resource.HEARTBEATS, namespace);
     }
-    var unused = watchIfAllowed(Resource.CSI_NODES, WITHOUT_CSI_NODES);
+    var _ = watchIfAllowed(Resource.CSI_NODES, WITHOUT_CSI_NODES);
     for (String namespace : reader.namespaces()) {
       ListWatcher.Builder pods =
           reader.informer(Resource.PODS, namespace).labelSelector(podSelector);

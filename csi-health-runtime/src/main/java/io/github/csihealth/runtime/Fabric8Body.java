@@ -39,7 +39,7 @@ final class Fabric8Body extends InputStream implements AsyncBody.Consumer<List<B
   /** Sets the body to read. Call this before the first read. */
   void readFrom(AsyncBody body) {
     source = body;
-    var unused = body.done().whenComplete((done, error) -> chunks.add(new End(error)));
+    var _ = body.done().whenComplete((done, error) -> chunks.add(new End(error)));
   }
 
   @Override

@@ -454,7 +454,7 @@ public class HealthWatcher implements AutoCloseable {
      * @throws IllegalArgumentException if the selector is invalid
      */
     public Builder podSelector(String labelSelector) {
-      var unused = LabelSelector.parse(labelSelector);
+      var _ = LabelSelector.parse(labelSelector);
       podSelector = labelSelector;
       return this;
     }

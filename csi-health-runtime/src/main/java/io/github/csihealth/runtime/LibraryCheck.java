@@ -14,7 +14,7 @@ final class LibraryCheck {
   static void requireGuava() {
     try {
       // Call a method that older versions of Guava lack.
-      var unused = ImmutableMap.builder().buildOrThrow();
+      var _ = ImmutableMap.builder().buildOrThrow();
     } catch (NoSuchMethodError e) {
       throw new IllegalStateException(
           "Guava is too old in %s. Add com.google.guava:guava 31.1 or later to your dependencies"

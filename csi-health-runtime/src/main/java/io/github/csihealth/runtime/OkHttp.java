@@ -156,7 +156,7 @@ public final class OkHttp {
       Call call = http.newCall(request(path).build());
       // The timer cancels the call unless the response begins in time. It does not limit the body.
       var cancelTimer = new CompletableFuture<Boolean>();
-      var unused =
+      var _ =
           cancelTimer
               .completeOnTimeout(true, Durations.capped(streamTimeout).toMillis(), MILLISECONDS)
               .thenRun(call::cancel);

@@ -86,7 +86,7 @@ public final class ManualClock extends Clock {
 
   private void checkRange(Duration time) {
     try {
-      var unused = instant().plus(time);
+      var _ = instant().plus(time);
     } catch (ArithmeticException | DateTimeException e) {
       throw new IllegalArgumentException(
           "advancing by " + time + " would take the clock outside the range of Instant", e);

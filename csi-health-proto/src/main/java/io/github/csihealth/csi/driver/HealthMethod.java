@@ -36,7 +36,7 @@ record HealthMethod(ServerMethodDefinition<?, ?> definition, int capability) {
       Function<ReqT, CompletableFuture<RespT>> respond) {
     var handler =
         ServerCalls.<ReqT, RespT>asyncUnaryCall((request, observer) -> {
-          var unused =
+          var _ =
               CompletableFuture.completedFuture(request)
                   .thenCompose(respond)
                   .whenComplete((response, error) -> reply(observer, response, error));

@@ -117,7 +117,7 @@ final class ResponseRewriter {
      */
     @Override
     public void close(Status status, Metadata trailers) {
-      var unused =
+      var _ =
           sent.whenComplete((nothing, error) ->
               super.close(error == null ? status : Causes.statusOf(error), trailers));
     }

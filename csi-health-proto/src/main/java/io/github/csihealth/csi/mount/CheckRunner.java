@@ -115,7 +115,7 @@ final class CheckRunner {
    * Releases a permit once the check is done or slow, so that hung mounts time out concurrently.
    */
   private static void releaseWhenDoneOrSlow(CompletableFuture<Finding> check, Semaphore permits) {
-    var unused =
+    var _ =
         check
             .copy() // The timeout completes only this copy, whose value is never used.
             .completeOnTimeout(Finding.NOTHING, SLOW_MILLIS, MILLISECONDS)

@@ -139,7 +139,7 @@ final class DeviceWatch {
     return options
         .time()
         .after(pause)
-        .thenCompose(unused -> sampleAgain())
+        .thenCompose(_ -> sampleAgain())
         .thenCompose(next -> finishOrSampleAgain(latest, next, pause.multipliedBy(2), startNanos));
   }
 

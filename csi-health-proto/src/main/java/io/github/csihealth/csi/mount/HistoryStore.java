@@ -74,7 +74,7 @@ final class HistoryStore {
   }
 
   private Histories getOrCreate(Mount.Place key, Mount mount) {
-    Histories histories = byPlace.computeIfAbsent(key, unused -> new Histories());
+    Histories histories = byPlace.computeIfAbsent(key, _ -> new Histories());
     histories.mountsById().put(mount.id(), mount);
     return histories;
   }

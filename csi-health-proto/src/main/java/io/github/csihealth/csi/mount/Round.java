@@ -58,7 +58,7 @@ final class Round {
     if (earlier != null) {
       return earlier;
     }
-    var unused =
+    var _ =
         check
             .get()
             .whenComplete((finding, error) -> {

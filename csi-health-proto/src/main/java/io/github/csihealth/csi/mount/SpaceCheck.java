@@ -47,7 +47,7 @@ record SpaceCheck(Path path, Mount mount, DirectoryHistory history) {
     CapacityReader reader = history.capacityReader();
     if (mount.isObjectStore()) {
       // An object store is never full. It gets a statfs only to see that the call works.
-      var unused = reader.readCapacity(path, mount);
+      var _ = reader.readCapacity(path, mount);
       return false;
     }
     if (reader.canConfirmUsableSpace(path, FULL_BELOW_BYTES)) {

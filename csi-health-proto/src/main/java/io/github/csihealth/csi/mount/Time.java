@@ -40,6 +40,6 @@ class Time extends Ticker {
 
   /** Runs a task in the background after a delay. No check waits for it. */
   void schedule(Duration delay, Supplier<CompletableFuture<?>> task) {
-    var unused = after(delay).thenCompose(elapsed -> task.get());
+    var _ = after(delay).thenCompose(elapsed -> task.get());
   }
 }

@@ -151,7 +151,7 @@ record WriteProbe(Path directory, Mount mount, DirectoryHistory history, VolumeA
           channel, data, millis -> Uninterruptibles.sleepUninterruptibly(millis, MILLISECONDS));
       channel.force(true);
     } catch (IOException e) {
-      var unused = file.toFile().delete(); // The write's error is the one to report.
+      var _ = file.toFile().delete(); // The write's error is the one to report.
       throw e;
     }
     delete(file); // Some file systems cannot unlink an open file.

@@ -64,7 +64,7 @@ final class Transports {
    */
   private static boolean exists(Supplier<Class<?>> type) {
     try {
-      var unused = type.get();
+      var _ = type.get();
       return true;
     } catch (NoClassDefFoundError e) {
       return false;

@@ -188,7 +188,7 @@ public final class FakeCluster implements AutoCloseable {
   private void syncPeriodically(ScheduledExecutorService scheduler, Duration interval) {
     schedulers.add(scheduler);
     Runnable task = () -> runAndRecordFailure(this::sync);
-    var unused =
+    var _ =
         scheduler.scheduleWithFixedDelay(
             task, interval.toMillis(), interval.toMillis(), MILLISECONDS);
   }

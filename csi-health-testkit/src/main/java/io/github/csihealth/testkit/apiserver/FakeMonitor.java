@@ -202,7 +202,7 @@ public final class FakeMonitor {
       boolean changedPvc = runController(driver);
       if (changedPvc) {
         // Run again, so that the heartbeat covers the health that the first run has written.
-        var unused = runController(driver);
+        var _ = runController(driver);
       }
     }
     scope.get().settle(this::responseFor, /* keepsFaults= */ state.mayMoveHealth());

@@ -1,6 +1,5 @@
 package io.github.csihealth.testkit.arbitraries;
 
-import com.google.common.collect.Lists;
 import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.StorageHealthCondition;
@@ -68,7 +67,7 @@ record ConditionTemplates<C extends HealthCondition<C>>(
   static ConditionTemplates<StorageHealthCondition> storage(boolean allowsSingleMode) {
     var known = new ArrayList<StorageHealthCondition>();
     // Values shrink toward the first template, so begin with the mildest status.
-    for (var status : Lists.reverse(allExcept(StorageHealthStatusType.UNKNOWN))) {
+    for (var status : allExcept(StorageHealthStatusType.UNKNOWN).reversed()) {
       // Add a template without modes for each one with modes, so that half of the values have none.
       for (StorageHealthCondition withModes : withEachMode(status, allowsSingleMode)) {
         known.add(template(status, /* accessMode= */ null, /* volumeMode= */ null));

@@ -41,7 +41,7 @@ record JsonLayout(boolean isReversed, boolean hasEmptyEntries, boolean isRedunda
    */
   List<Integer> orderOf(int count) {
     List<Integer> indexes = IntStream.range(0, count).boxed().toList();
-    return isReversed ? Lists.reverse(indexes) : indexes;
+    return isReversed ? indexes.reversed() : indexes;
   }
 
   /**
@@ -51,10 +51,10 @@ record JsonLayout(boolean isReversed, boolean hasEmptyEntries, boolean isRedunda
     JsonNode status = parse(json);
     if (status.findPath("healthConditions") instanceof ArrayNode conditions) {
       List<JsonNode> modelOrder = Lists.newArrayList(conditions);
-      conditions.removeAll().addAll(isReversed ? Lists.reverse(modelOrder) : modelOrder);
+      conditions.removeAll().addAll(isReversed ? modelOrder.reversed() : modelOrder);
       if (isRedundant) {
         // The model omits an empty list, so there is a last condition.
-        var mildest = (ObjectNode) modelOrder.get(modelOrder.size() - 1);
+        var mildest = (ObjectNode) modelOrder.getLast();
         addRedundancy(conditions, mildest);
       }
     }

@@ -51,7 +51,7 @@ public final class HealthGroupAssert<A, S, C extends HealthCondition<C>>
     if (member == null) {
       throw failure("Expecting \"%s\" to be one of %s", name, members.keySet());
     }
-    return new HealthAssert<A, S, C>(actual, unused -> member, statusOf)
+    return new HealthAssert<A, S, C>(actual, _ -> member, statusOf)
         .as("%s", (descriptionText() + " " + name).strip());
   }
 

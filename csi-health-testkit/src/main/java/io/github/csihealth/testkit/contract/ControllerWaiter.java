@@ -182,7 +182,7 @@ final class ControllerWaiter {
    */
   private boolean workWithSlowClock(ContractRule rule) throws Exception {
     long idleBefore = idleSteps;
-    Thread.sleep(REAL_PAUSE.toMillis());
+    Thread.sleep(REAL_PAUSE);
     work(rule, REAL_PAUSE);
     return idleSteps == idleBefore;
   }
@@ -198,7 +198,7 @@ final class ControllerWaiter {
       throw new Violation(rule, "the controller writes PVCs as protobuf", Symptom.STANDSTILL);
     }
     if (needsRealTime()) {
-      Thread.sleep(REAL_PAUSE.toMillis());
+      Thread.sleep(REAL_PAUSE);
     }
     if (lifecycle.isStepped()) {
       environment.time().advance(simulatedTime);

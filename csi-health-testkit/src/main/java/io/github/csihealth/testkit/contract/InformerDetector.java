@@ -48,7 +48,7 @@ final class InformerDetector {
       while (!hasWatched()
           && !keepsListing()
           && waited.elapsed(MILLISECONDS) < timeout.toMillis()) {
-        Thread.sleep(CHECK_INTERVAL.toMillis());
+        Thread.sleep(CHECK_INTERVAL);
       }
     } finally {
       waited.stop();

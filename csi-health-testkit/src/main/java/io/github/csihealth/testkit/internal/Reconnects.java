@@ -37,6 +37,6 @@ public final class Reconnects {
     } catch (UnsupportedOperationException e) {
       return; // This channel does not track its connectivity, so there is nothing to wait for.
     }
-    var unused = Uninterruptibles.awaitUninterruptibly(stateChanged, MAX_WAIT_SECONDS, SECONDS);
+    var _ = Uninterruptibles.awaitUninterruptibly(stateChanged, MAX_WAIT_SECONDS, SECONDS);
   }
 }

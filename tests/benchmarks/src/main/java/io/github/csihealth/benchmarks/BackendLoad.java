@@ -106,7 +106,7 @@ public final class BackendLoad {
       }
       if (trouble == Trouble.NEEDS_12_SECONDS_FOR_A_LIST
           || trouble == Trouble.THE_SAME_WITH_A_SNAPSHOT) {
-        Thread.sleep(SLOW_LIST.dividedBy(REQUESTS_PER_LIST).toMillis());
+        Thread.sleep(SLOW_LIST.dividedBy(REQUESTS_PER_LIST));
       }
     }
     return Map.of();

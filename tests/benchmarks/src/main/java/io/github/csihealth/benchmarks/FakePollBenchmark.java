@@ -36,7 +36,7 @@ public final class FakePollBenchmark {
 
   private static void print(String figure, List<Integer> sizes, IntToDoubleFunction measure) {
     for (int run = 0; run < WARM_UP_RUNS; run++) {
-      var unused = measure.applyAsDouble(sizes.get(0));
+      var _ = measure.applyAsDouble(sizes.get(0));
     }
     // The sizes take turns, so that neither gains more from the JIT compiler.
     var runsBySize = ArrayListMultimap.<Integer, Double>create();
@@ -73,7 +73,7 @@ public final class FakePollBenchmark {
       }
       // Without a kubelet for each node, the idle one would warn once, and then check no more.
       for (int node = 0; node < pods / PODS_PER_NODE; node++) {
-        var unused = FakeKubelet.of("node-" + node, driver.channel(), server);
+        var _ = FakeKubelet.of("node-" + node, driver.channel(), server);
       }
       FakeKubelet idle = FakeKubelet.of("idle", driver.channel(), server);
       idle.poll();

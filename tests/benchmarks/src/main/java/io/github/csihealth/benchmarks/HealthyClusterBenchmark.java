@@ -60,13 +60,13 @@ public final class HealthyClusterBenchmark {
   private static void measure(
       BenchmarkCluster cluster, LongSupplier lists, Multimap<String, MonitorProcess> sidecars)
       throws Exception {
-    Thread.sleep(WARM_UP.toMillis());
+    Thread.sleep(WARM_UP);
     ApiWrites writesBefore = ApiWrites.of(cluster.client);
     long listsBefore = lists.getAsLong();
     Map<MonitorProcess, Double> cpuBefore =
         sidecars.values().stream()
             .collect(toImmutableMap(each -> each, MonitorProcess::cpuSeconds));
-    Thread.sleep(MEASURED.toMillis());
+    Thread.sleep(MEASURED);
 
     var figures = new Figures();
     for (Map.Entry<String, MonitorProcess> entry : sidecars.entries()) {

@@ -78,7 +78,7 @@ public final class MonitorBenchmark {
       sidecar.await("Events", claims, announced::size, PAUSE);
       figures.add(name, "seconds to all patches and Events", sidecar.seconds());
       figures.add(name, "CPU seconds until then", sidecar.cpuSeconds());
-      Thread.sleep(SETTLING.toMillis());
+      Thread.sleep(SETTLING);
       figures.add(name, "resident MiB", sidecar.residentMebibytes());
       figures.add(name, "anonymous MiB", sidecar.anonymousMebibytes());
       figures.add(name, "peak resident MiB", sidecar.peakMebibytes());

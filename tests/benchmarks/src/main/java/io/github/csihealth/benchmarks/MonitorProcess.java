@@ -118,7 +118,7 @@ final class MonitorProcess implements AutoCloseable {
       } else if (seconds() - grownAt > STALLED.toSeconds()) {
         throw new IllegalStateException("only %d of %d %s arrived".formatted(now, wanted, what));
       }
-      Thread.sleep(pause.toMillis());
+      Thread.sleep(pause);
     }
   }
 

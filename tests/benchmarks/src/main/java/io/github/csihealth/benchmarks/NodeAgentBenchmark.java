@@ -73,7 +73,7 @@ public final class NodeAgentBenchmark {
     Thread.sleep(INTERVAL.toMillis() / 2); // Samples fall between two rounds.
     var samples = ArrayListMultimap.<Agent, Sample>create();
     for (int round = 0; round <= WARM_UP_ROUNDS + ROUNDS; round++) {
-      Thread.sleep(INTERVAL.toMillis());
+      Thread.sleep(INTERVAL);
       for (Agent agent : agents) {
         samples.put(agent, agent.sample());
       }

@@ -54,7 +54,7 @@ public final class SourceThreads {
   }
 
   private static void setTimeout(CompletableFuture<?> future, Duration delay) {
-    var unused = future.orTimeout(NANOSECONDS.convert(delay), NANOSECONDS);
+    var _ = future.orTimeout(NANOSECONDS.convert(delay), NANOSECONDS);
   }
 
   Executor executor() {

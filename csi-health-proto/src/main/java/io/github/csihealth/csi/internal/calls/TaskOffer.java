@@ -103,7 +103,7 @@ public final class TaskOffer implements Executor {
   /** Withdraws the task and returns it, unless a thread accepts it within this time. */
   public Optional<Runnable> withdrawAfter(Duration wait) {
     if (offered.get() != null) {
-      var unused = Uninterruptibles.awaitUninterruptibly(accepted, wait.toNanos(), NANOSECONDS);
+      var _ = Uninterruptibles.awaitUninterruptibly(accepted, wait.toNanos(), NANOSECONDS);
     }
     return withdraw();
   }

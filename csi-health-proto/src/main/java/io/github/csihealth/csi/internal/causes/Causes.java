@@ -1,6 +1,5 @@
 package io.github.csihealth.csi.internal.causes;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.grpc.Status;
 import io.grpc.StatusException;
@@ -29,7 +28,7 @@ public final class Causes {
 
   /** Returns the innermost cause, or the exception itself if it has none. */
   public static Throwable rootOf(Throwable error) {
-    return Iterables.getLast(chainOf(error));
+    return chainOf(error).getLast();
   }
 
   /** Returns the status of the outermost gRPC exception in the chain, or else {@code UNKNOWN}. */

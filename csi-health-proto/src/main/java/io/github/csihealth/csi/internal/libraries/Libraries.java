@@ -25,7 +25,7 @@ public final class Libraries {
     try {
       // Building and serializing a request makes the JVM link the protobuf classes that it needs.
       // The dummy secret includes the classes for map fields.
-      var unused =
+      var _ =
           ControllerGetVolumeHealthRequest.newBuilder().putSecrets("", "").build().toByteArray();
     } catch (LinkageError e) {
       throw new IllegalStateException(

@@ -42,7 +42,7 @@ public final class FailureDomains {
     for (String claim : byClaim.keySet()) {
       for (WorkloadPod user : WorkloadPod.usersOf(claim, byClaim.get(claim))) {
         String claimKey = key(user.pod().namespace(), claim);
-        podNamesByClaimKey.computeIfAbsent(claimKey, unused -> new ArrayList<>()).add(user.name());
+        podNamesByClaimKey.computeIfAbsent(claimKey, _ -> new ArrayList<>()).add(user.name());
       }
     }
   }

@@ -1,6 +1,5 @@
 package io.github.csihealth.reconcile.internal.write;
 
-import com.google.common.collect.Iterables;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.HealthChange;
@@ -18,7 +17,7 @@ public final class AdverseHealth {
       return VolumeHealthStatus.ABSENT;
     }
     // Unknown conditions sort last, so if the last condition is known, there is nothing to remove.
-    if (Iterables.getLast(status.conditions()).isKnown()) {
+    if (status.conditions().getLast().isKnown()) {
       return status;
     }
     return new VolumeHealthStatus(

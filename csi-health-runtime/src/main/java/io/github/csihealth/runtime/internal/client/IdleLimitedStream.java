@@ -116,7 +116,7 @@ public final class IdleLimitedStream extends InputStream {
 
   @SuppressWarnings("try") // The body is only closed.
   private void abortAndClose() {
-    try (InputStream unused = response.body()) {
+    try (var _ = response.body()) {
       response.abort().run();
     } catch (IOException | RuntimeException e) {
       // Closing an aborted response may fail, and nothing more is wanted from it.

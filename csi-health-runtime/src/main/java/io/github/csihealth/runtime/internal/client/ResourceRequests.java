@@ -93,7 +93,7 @@ final class ResourceRequests {
             "throttling " + pathWithSelectors,
             "the API server throttles requests for %s; retrying: %s"
                 .formatted(options.resource(), e.getMessage()));
-        Thread.sleep(Comparators.max(options.firstRetry(), retryAfter).toMillis());
+        Thread.sleep(Comparators.max(options.firstRetry(), retryAfter));
       }
     }
   }

@@ -38,7 +38,7 @@ public record SupervisedApi(KubernetesApi api, Supervisor supervisor) implements
 
   @SuppressWarnings("try") // The task is supervised until it is closed.
   private <T> T supervise(Request<T> request) throws IOException, InterruptedException {
-    try (var unused = supervisor.begin("a request of the Kubernetes client")) {
+    try (var _ = supervisor.begin("a request of the Kubernetes client")) {
       return request.send();
     } catch (Error e) {
       supervisor.log().errorThrottled("the Kubernetes client failed", e);

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Ascii;
-import com.google.common.primitives.Ints;
 import io.github.csihealth.model.KubernetesJson;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.internal.supervision.Log;
@@ -38,7 +37,7 @@ public record ErrorResponse(int status, String message, Duration retryAfter) {
     // Fall back to the delay in the body, because an error in a watch has no headers.
     if (retryAfter.isZero()) {
       int seconds = body.at("/details/retryAfterSeconds").asInt();
-      retryAfter = Duration.ofSeconds(Ints.constrainToRange(seconds, 0, MAX_RETRY_AFTER_SECONDS));
+      retryAfter = Duration.ofSeconds(Math.clamp(seconds, 0, MAX_RETRY_AFTER_SECONDS));
     }
     return new ErrorResponse(response.status(), body.path("message").asText(), retryAfter);
   }

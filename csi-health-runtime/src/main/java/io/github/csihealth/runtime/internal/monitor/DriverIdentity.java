@@ -70,7 +70,7 @@ final class DriverIdentity {
     while (!end.isExpired() && !Thread.currentThread().isInterrupted()) {
       try {
         Duration left = Duration.ofNanos(end.timeRemaining(NANOSECONDS));
-        var unused = readName(expected, Comparators.min(left, timeForName));
+        var _ = readName(expected, Comparators.min(left, timeForName));
         return Contact.NAMED;
       } catch (StatusRuntimeException e) {
         if (respondsDespite(e.getStatus(), end)) {
@@ -95,7 +95,7 @@ final class DriverIdentity {
    */
   private boolean controllerResponds(Deadline end) {
     try {
-      var unused =
+      var _ =
           ControllerGrpc.newBlockingStub(channel)
               .withWaitForReady()
               .withDeadline(end)

@@ -62,7 +62,7 @@ final class ElectionLoop {
             "released %s, because this replica cannot work: %s"
                 .formatted(election.describeLease(), yieldReason.get()));
         // Stay out for two retry periods, so that a standby can win.
-        Thread.sleep(election.retryPeriod().multipliedBy(2).toMillis());
+        Thread.sleep(election.retryPeriod().multipliedBy(2));
       }
     }
   }

@@ -31,7 +31,7 @@ final class PollLoop {
   /** Polls until the thread is interrupted. */
   @SuppressWarnings("try") // The task is supervised until it is closed.
   void run() throws MonitorFailure, InterruptedException {
-    try (var unused = context.beginTask()) {
+    try (var _ = context.beginTask()) {
       while (true) {
         context.reportProgress();
         Duration pause = pollOnce();

@@ -43,7 +43,7 @@ public final class Causes {
   /** Returns the innermost cause. Unlike Guava's method, it does not throw for a loop. */
   public static Throwable rootOf(Throwable error) {
     List<Throwable> chain = chainOf(error);
-    return chain.get(chain.size() - 1);
+    return chain.getLast();
   }
 
   /** Returns the exception and its causes. Unlike Guava's method, it does not throw for a loop. */

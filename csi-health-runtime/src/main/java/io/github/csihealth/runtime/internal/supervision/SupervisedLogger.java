@@ -72,7 +72,7 @@ final class SupervisedLogger implements System.Logger {
 
   @SuppressWarnings("try") // The task is supervised until it is closed.
   private void supervise(Runnable call) {
-    try (var unused = supervisor.begin("the logger")) {
+    try (var _ = supervisor.begin("the logger")) {
       call.run();
     } catch (Throwable e) {
       printFirstFailure(e);

@@ -108,7 +108,7 @@ public final class Supervisor {
    */
   @SuppressWarnings("try") // The task is supervised until it is closed.
   public void callLoggingFailure(String name, Supplier<String> detail, Runnable callback) {
-    try (Task unused = begin(name)) {
+    try (var _ = begin(name)) {
       callback.run();
     } catch (Throwable e) {
       log.errorThrottled(name + " failed", detail.get(), e);
@@ -148,7 +148,7 @@ public final class Supervisor {
 
   /** Runs the action at the first crash. */
   public void onCrash(Runnable action) {
-    var unused = crash.thenRun(action);
+    var _ = crash.thenRun(action);
   }
 
   /** Returns the cause of the first crash, if there was one. */

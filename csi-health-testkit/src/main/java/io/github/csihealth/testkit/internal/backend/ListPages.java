@@ -2,7 +2,6 @@ package io.github.csihealth.testkit.internal.backend;
 
 import static io.github.csihealth.testkit.internal.backend.InjectedErrors.injected;
 
-import com.google.common.collect.Iterables;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
@@ -101,7 +100,7 @@ final class ListPages {
       return page.addAllEntries(remaining).build();
     }
     List<VolumeHealth> entries = remaining.subList(0, maxEntries);
-    return page.addAllEntries(entries).setNextToken(tokenAfter(Iterables.getLast(entries))).build();
+    return page.addAllEntries(entries).setNextToken(tokenAfter(entries.getLast())).build();
   }
 
   private static String tokenAfter(VolumeHealth entry) {

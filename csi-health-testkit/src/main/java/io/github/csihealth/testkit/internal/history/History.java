@@ -2,7 +2,6 @@ package io.github.csihealth.testkit.internal.history;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.testkit.internal.history.Step.Kind;
 import java.util.ArrayList;
@@ -77,7 +76,7 @@ public record History(List<Step> steps) {
     }
     return switch (pick(WEIGHTED_EDITS, random)) {
       case REPEAT -> last;
-      case REVERSE -> Lists.reverse(last);
+      case REVERSE -> last.reversed();
       case CHANGE_MESSAGES -> withMessage(last, randomMessage(random));
       case REMOVE_FIRST -> last.subList(1, last.size());
       case CLEAR -> List.of();
@@ -137,7 +136,7 @@ public record History(List<Step> steps) {
 
   /** Returns this history with {@link SimplerSteps} in place of its last step. */
   public History withSimplerEnd() {
-    return new History(splice(steps, steps.size() - 1, SimplerSteps.of(Iterables.getLast(steps))));
+    return new History(splice(steps, steps.size() - 1, SimplerSteps.of(steps.getLast())));
   }
 
   private History with(int index, Step step) {

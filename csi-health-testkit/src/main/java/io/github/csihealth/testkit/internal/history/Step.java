@@ -33,7 +33,6 @@ import static io.github.csihealth.testkit.contract.ContractRule.UNKNOWN_STATUSES
 import static io.github.csihealth.testkit.contract.ContractRule.WATCHES_ARE_RESUMED;
 
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Iterables;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.testkit.contract.ContractRule;
 import io.github.csihealth.testkit.internal.outage.Outage;
@@ -337,7 +336,7 @@ public record Step(
 
   /** Returns the last of the report's conditions with the worst status. */
   public VolumeHealthCondition worstCondition() {
-    return Iterables.getLast(mildestFirst());
+    return mildestFirst().getLast();
   }
 
   private List<VolumeHealthCondition> mildestFirst() {

@@ -73,7 +73,7 @@ record HealthEntries<C extends HealthCondition<C>>(Target<C> target) {
 
   private static void reverseConditions(ObjectNode object) {
     for (JsonNode conditions : object.findValues("healthConditions")) {
-      List<JsonNode> reversed = Lists.reverse(Lists.newArrayList(conditions));
+      List<JsonNode> reversed = Lists.newArrayList(conditions).reversed();
       ((ArrayNode) conditions).removeAll().addAll(reversed);
     }
   }

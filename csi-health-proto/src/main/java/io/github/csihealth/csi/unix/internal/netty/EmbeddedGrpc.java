@@ -23,7 +23,7 @@ public final class EmbeddedGrpc implements TransportProvider {
   static {
     // gRPC creates its default registries on first use, and would then warn that grpc-core is
     // missing.
-    var unused =
+    var _ =
         initializeWithoutWarnings(
             NameResolverRegistry.class, () -> NameResolverRegistry.getDefaultRegistry());
     // A channel needs the pick-first load balancer. The testkit's build renames this copy, so that

@@ -8,7 +8,6 @@ import io.grpc.ServerBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -58,7 +57,7 @@ public final class NettyTransport implements Transport {
       // Closing at the first handler bypasses the HTTP/2 handler, which would send GOAWAY and wait.
       ChannelHandlerContext first = connection.pipeline().firstContext();
       if (connection.remoteAddress() == peer && first != null) {
-        ChannelFuture unused = first.close();
+        var _ = first.close();
       }
     }
   }

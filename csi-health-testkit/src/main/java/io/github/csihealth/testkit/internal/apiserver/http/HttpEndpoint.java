@@ -175,20 +175,23 @@ public final class HttpEndpoint {
   private static void write(HttpExchange exchange, Reply reply)
       throws IOException, InterruptedException {
     exchange.getResponseHeaders().set("Content-Type", "application/json");
-    if (reply instanceof Watch watch) {
-      exchange.sendResponseHeaders(watch.code(), CHUNKED_BODY);
-      try (OutputStream out = exchange.getResponseBody()) {
-        out.flush();
-        watch.run(out);
+    switch (reply) {
+      case Watch watch -> {
+        exchange.sendResponseHeaders(watch.code(), CHUNKED_BODY);
+        try (OutputStream out = exchange.getResponseBody()) {
+          out.flush();
+          watch.run(out);
+        }
       }
-    } else if (reply instanceof Answer answer) {
-      String retryAfter = answer.body().path("details").path("retryAfterSeconds").asText();
-      if (!retryAfter.isEmpty()) {
-        exchange.getResponseHeaders().set("Retry-After", retryAfter);
+      case Answer answer -> {
+        String retryAfter = answer.body().path("details").path("retryAfterSeconds").asText();
+        if (!retryAfter.isEmpty()) {
+          exchange.getResponseHeaders().set("Retry-After", retryAfter);
+        }
+        byte[] body = answer.text().getBytes(StandardCharsets.UTF_8);
+        exchange.sendResponseHeaders(answer.code(), body.length);
+        exchange.getResponseBody().write(body);
       }
-      byte[] body = answer.text().getBytes(StandardCharsets.UTF_8);
-      exchange.sendResponseHeaders(answer.code(), body.length);
-      exchange.getResponseBody().write(body);
     }
   }
 }

@@ -46,7 +46,7 @@ final class ListPager {
    * @param scope the resource and the namespace; an empty namespace selects all namespaces
    */
   ObjectNode list(ObjectKey scope, Query query) {
-    var unused = query.timeout(); // A list has no timeout, but must reject a malformed value.
+    var _ = query.timeout(); // A list has no timeout, but must reject a malformed value.
     ObjectStore.Snapshot found =
         isFirstPage(query) ? find(scope, query) : remainingFor(query.text("continue"));
     List<ObjectNode> objects = found.objects();

@@ -105,7 +105,7 @@ class HttpEndpointTest {
    * empty if the thread does not hold the lock.
    */
   private List<StackTraceElement> callThatLockedTheStore() {
-    long[] thisThread = {Thread.currentThread().getId()};
+    long[] thisThread = {Thread.currentThread().threadId()};
     ThreadInfo thread =
         ManagementFactory.getThreadMXBean()
             .getThreadInfo(

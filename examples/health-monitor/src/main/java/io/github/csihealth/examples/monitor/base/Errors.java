@@ -1,7 +1,6 @@
 package io.github.csihealth.examples.monitor.base;
 
 import com.google.common.base.CharMatcher;
-import com.google.common.collect.Iterables;
 import io.github.csihealth.runtime.ApiException;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +42,7 @@ public final class Errors {
 
   /** Returns the innermost cause. Unlike Guava's method, it accepts causes that form a loop. */
   public static Throwable rootCause(Throwable error) {
-    return Iterables.getLast(causalChain(error));
+    return causalChain(error).getLast();
   }
 
   private static List<Throwable> causalChain(Throwable error) {

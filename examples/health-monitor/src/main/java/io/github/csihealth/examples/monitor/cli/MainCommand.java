@@ -123,7 +123,7 @@ public final class MainCommand {
   }
 
   private static void configureErrorHandling(CommandLine program) {
-    program.setParameterExceptionHandler((e, unused) -> {
+    program.setParameterExceptionHandler((e, _) -> {
       String command = e.getCommandLine().getCommandSpec().qualifiedName();
       String message = e.getMessage() + " (see " + command + " --help)";
       return reportError(e.getCommandLine(), Code.USAGE, message);

@@ -42,6 +42,6 @@ final class Termination {
     if (workEnded.getCount() > 0) {
       worker.interrupt();
     }
-    var unused = Uninterruptibles.awaitUninterruptibly(workEnded, gracePeriod);
+    var _ = Uninterruptibles.awaitUninterruptibly(workEnded, gracePeriod);
   }
 }

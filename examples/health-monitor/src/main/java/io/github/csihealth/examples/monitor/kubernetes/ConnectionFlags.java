@@ -2,7 +2,6 @@ package io.github.csihealth.examples.monitor.kubernetes;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Strings;
-import com.google.common.primitives.Longs;
 import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
@@ -117,8 +116,7 @@ public final class ConnectionFlags {
     if (value.isZero()) { // No timeout, so use the longest possible one.
       return Optional.of(Duration.ofMillis(Integer.MAX_VALUE));
     }
-    return Optional.of(
-        Duration.ofMillis(Longs.constrainToRange(value.toMillis(), 1, Integer.MAX_VALUE)));
+    return Optional.of(Duration.ofMillis(Math.clamp(value.toMillis(), 1, Integer.MAX_VALUE)));
   }
 
   private static void override(ObjectNode entry, String field, String value) {

@@ -199,7 +199,7 @@ final class CredentialPlugin {
     try {
       status = KubectlYaml.parse("the output", response).path("status");
       if (status.has("expirationTimestamp")) {
-        var unused = Instant.parse(status.get("expirationTimestamp").asText());
+        var _ = Instant.parse(status.get("expirationTimestamp").asText());
       }
     } catch (RuntimeException e) {
       throw failure("did not print a valid ExecCredential"); // The cause may quote credentials.

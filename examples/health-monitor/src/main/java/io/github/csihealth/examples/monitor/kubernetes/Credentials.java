@@ -94,7 +94,7 @@ final class Credentials implements OAuthTokenProvider, Interceptor {
   /** The time after which a 401 may cause a refresh. The first 401 always may. */
   private Instant nextForcedRefresh = Instant.MIN;
 
-  private Consumer<Value> certificateListener = unused -> {};
+  private Consumer<Value> certificateListener = _ -> {};
 
   Credentials(Source source, InstantSource clock) throws ExitException {
     this.source = source;

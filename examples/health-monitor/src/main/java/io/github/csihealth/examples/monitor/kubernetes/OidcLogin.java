@@ -108,7 +108,7 @@ record OidcLogin(Path file, String user) {
    */
   private Map<String, String> refreshInFile() throws IOException, ExitException {
     try (var channel = FileChannel.open(file, READ, WRITE)) {
-      var unused = channel.lock(); // Another process may be refreshing the same token.
+      var _ = channel.lock(); // Another process may be refreshing the same token.
       KubeconfigText text = KubeconfigText.read(file, Channels.newInputStream(channel));
       Map<String, String> old = settings(text);
       if (!needsRefresh(old)) {

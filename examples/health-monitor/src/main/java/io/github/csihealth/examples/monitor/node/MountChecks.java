@@ -51,7 +51,7 @@ final class MountChecks {
     var reports = new HashMap<>(checkNow(paths));
     Set<Path> newFaults = pathsWithNewFaults(reports);
     if (!newFaults.isEmpty()) {
-      Thread.sleep(settleTime.toMillis());
+      Thread.sleep(settleTime);
       reports.putAll(checkNow(newFaults));
     }
     lastReports = reports;

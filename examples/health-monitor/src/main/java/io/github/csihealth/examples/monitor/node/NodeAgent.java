@@ -198,7 +198,7 @@ public final class NodeAgent implements AutoCloseable {
   private void awaitEventHistory() throws InterruptedException {
     var waited = Stopwatch.createStarted();
     while (controller.isLoadingEventHistory() && waited.elapsed().compareTo(HISTORY_WAIT) < 0) {
-      Thread.sleep(HISTORY_POLL_INTERVAL.toMillis());
+      Thread.sleep(HISTORY_POLL_INTERVAL);
     }
   }
 

@@ -121,7 +121,7 @@ final class VolumeChecks implements AutoCloseable {
             .map(plugin -> plugin.startPoll(volumes))
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture<Boolean> haveFinishedInTime =
-        CompletableFuture.allOf(polls).thenApply(unused -> true);
+        CompletableFuture.allOf(polls).thenApply(_ -> true);
     return haveFinishedInTime.completeOnTimeout(false, waitTime.toNanos(), TimeUnit.NANOSECONDS);
   }
 

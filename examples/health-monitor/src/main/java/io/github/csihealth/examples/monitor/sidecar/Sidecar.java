@@ -180,7 +180,7 @@ public final class Sidecar {
           throw e;
         }
         reportWaiting("a driver that reports health", String.valueOf(e.getMessage()));
-        Thread.sleep(wait.retryInterval().toMillis());
+        Thread.sleep(wait.retryInterval());
       }
     }
   }

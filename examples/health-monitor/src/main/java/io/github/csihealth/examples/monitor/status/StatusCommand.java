@@ -195,7 +195,7 @@ public final class StatusCommand implements Callable<Integer> {
         if (!watch || code == Code.UNHEALTHY.number || code == Code.HEALTH_UNKNOWN.number) {
           return code;
         }
-        Thread.sleep(WATCH_INTERVAL.toMillis());
+        Thread.sleep(WATCH_INTERVAL);
       }
     }
   }

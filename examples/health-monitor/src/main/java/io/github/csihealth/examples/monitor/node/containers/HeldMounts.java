@@ -84,7 +84,7 @@ public final class HeldMounts {
     var instances = new HashMap<Container, Instance>();
     for (NodeVolume volume : volumes) {
       for (Use use : runningUses(volume).toList()) {
-        instances.computeIfAbsent(use.container(), unused -> instanceOf(volume, use, host));
+        instances.computeIfAbsent(use.container(), _ -> instanceOf(volume, use, host));
       }
     }
     processes.startRound(instances);

@@ -134,7 +134,7 @@ public record NodeReport(
       for (VolumeHealthCondition condition : conditions) {
         VolumeHealthCondition brief = shortened(condition);
         boolean fits = findings.size() < MAX_FINDINGS || findings.containsKey(brief);
-        findings.computeIfAbsent(fits ? brief : TOO_MANY, unused -> new StringJoiner(" ")).add(key);
+        findings.computeIfAbsent(fits ? brief : TOO_MANY, _ -> new StringJoiner(" ")).add(key);
       }
     }
 

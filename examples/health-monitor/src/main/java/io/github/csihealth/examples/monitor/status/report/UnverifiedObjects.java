@@ -64,6 +64,6 @@ final class UnverifiedObjects<T> {
   }
 
   private List<Entry<T>> getOrCreateEntries(Cause cause) {
-    return byCause.computeIfAbsent(cause, unused -> new ArrayList<>());
+    return byCause.computeIfAbsent(cause, _ -> new ArrayList<>());
   }
 }

@@ -57,9 +57,7 @@ public final class DumpProblems {
   DumpProblems() {}
 
   void add(Level level, String location, String cause) {
-    locationsByCause
-        .computeIfAbsent(new Cause(level, cause), unused -> new Locations())
-        .add(location);
+    locationsByCause.computeIfAbsent(new Cause(level, cause), _ -> new Locations()).add(location);
   }
 
   public List<String> lines(Level level) {
