@@ -62,7 +62,7 @@ public final class OkHttp {
             .callTimeout(Duration.ZERO)
             .readTimeout(Duration.ZERO)
             .addNetworkInterceptor(OkHttp::writeOnce);
-    if (client.socketFactory() == SocketFactory.getDefault()) {
+    if (client.socketFactory().equals(SocketFactory.getDefault())) {
       http.socketFactory(new InterruptibleSockets());
     }
     HttpUrl url = HttpUrl.get(server.endsWith("/") ? server : server + "/");

@@ -61,13 +61,7 @@ final class SafeReports {
 
   private static final String CHANGED = "the report was changed to make it valid: ";
 
-  private static final String MERGED =
-      "%s of %s conditions are not sent, because reasons with a secret all become Redacted, and so no longer differ; keep secrets out of reasons";
-
   private static final String NO_ID = "a report without a volume ID was left out of the list";
-
-  private static final String NULL_REPORT =
-      "the source returned null for volume %s; use VolumeHealthReport.HEALTHY, or UNKNOWN if its check failed";
 
   private final boolean hasSecrets;
   private final UnaryOperator<String> redactor;
@@ -97,7 +91,11 @@ final class SafeReports {
       Map<String, VolumeHealthReport> volumes) {
     var unhealthy = ImmutableMap.<String, VolumeHealthReport>builder();
     volumes.forEach((volumeId, report) -> {
-      requireNonNull(report, () -> NULL_REPORT.formatted(volumeId));
+      requireNonNull(
+          report,
+          () ->
+              "the source returned null for volume %s; use VolumeHealthReport.HEALTHY, or UNKNOWN if its check failed"
+                  .formatted(volumeId));
       VolumeHealthReport safe = sanitizeVolume(volumeId, report);
       if (!safe.equals(VolumeHealthReport.HEALTHY)) {
         unhealthy.put(volumeId, safe);
@@ -191,7 +189,9 @@ final class SafeReports {
     }
     int merged = sent.size() - new TreeSet<>(sent).size();
     if (merged > 0) {
-      parts.add(MERGED.formatted(merged, sent.size()));
+      parts.add(
+          "%s of %s conditions are not sent, because reasons with a secret all become Redacted, and so no longer differ; keep secrets out of reasons"
+              .formatted(merged, sent.size()));
     }
     if (parts.isEmpty()) {
       log.clear(volumeId);

@@ -19,6 +19,7 @@ import io.github.csihealth.testkit.internal.writer.Target;
 import io.github.csihealth.testkit.internal.writer.Trait;
 import io.github.csihealth.testkit.internal.writer.WriterUnderTest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -125,7 +126,7 @@ final class WriterRules<C extends HealthCondition<C>> {
           UNCHANGED_HEALTH_IS_NOT_WRITTEN,
           () -> "the patch does not change the health, so return Optional.empty() instead");
     }
-    return broken;
+    return Collections.unmodifiableMap(broken);
   }
 
   /** Lets each concurrent write get in between the function's read and its patch. */

@@ -19,6 +19,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -137,7 +138,7 @@ final class ReportResponses {
       page.getEntriesList().forEach(entry -> entries.put(entry.getVolumeId(), entry));
       request.setStartingToken(page.getNextToken());
     } while (!request.getStartingToken().isEmpty());
-    return entries;
+    return Collections.unmodifiableMap(entries);
   }
 
   /** Returns the {@code ListVolumes} entries of all volumes that have a report, by volume ID. */
@@ -150,7 +151,7 @@ final class ReportResponses {
     for (var entry : call.response().getEntriesList()) {
       entries.put(entry.getVolume().getVolumeId(), entry);
     }
-    return entries;
+    return Collections.unmodifiableMap(entries);
   }
 
   /** The RPCs to whose responses the service adds the legacy {@code VolumeCondition}. */

@@ -23,11 +23,6 @@ public final class FakeClusterBenchmark {
   private static final int WARM_UP_SIZE = 1000;
 
   private static final String CLAIMS = "/api/v1/namespaces/shop/persistentvolumeclaims";
-  private static final String CLAIM =
-      """
-      {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "data-%d"},
-       "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}
-      """;
   private static final String FAILURE =
       """
       {"status": {"healthStatus": {"lastTransitionTime": "2027-01-01T00:00:00Z",
@@ -62,7 +57,7 @@ public final class FakeClusterBenchmark {
         var cluster = FakeCluster.on(server).bindNewClaims()) {
       double atStart = cpuSeconds();
       for (int i = 0; i < size; i++) {
-        send("POST", server.url() + CLAIMS, "application/json", CLAIM.formatted(i));
+        send("POST", server.url() + CLAIMS, "application/json", claimJson(i));
       }
       cluster.sync();
       double afterCreating = cpuSeconds();
@@ -92,5 +87,13 @@ public final class FakeClusterBenchmark {
   private static double cpuSeconds() {
     Duration total = ProcessHandle.current().info().totalCpuDuration().orElseThrow();
     return total.toMillis() / 1000.0;
+  }
+
+  private static String claimJson(int number) {
+    return """
+    {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "data-%d"},
+     "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}
+    """
+        .formatted(number);
   }
 }

@@ -75,6 +75,7 @@ public class ListBenchmark {
   }
 
   @Benchmark
+  @SuppressWarnings("ReferenceEquality") // An unchanged poll returns the same map.
   public void pollUnchangedInAnotherOrder(Shuffled shuffled) {
     shuffled.channel.change();
     if (shuffled.poller.poll(ids, ids) != shuffled.reports) {
@@ -82,6 +83,7 @@ public class ListBenchmark {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // An unchanged poll returns the same map.
   private void requireSame(Map<String, VolumeHealthReport> now) {
     if (now != reports || now.size() != volumes) {
       throw new IllegalStateException("the reports changed");

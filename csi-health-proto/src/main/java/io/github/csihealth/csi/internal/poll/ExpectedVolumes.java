@@ -1,7 +1,6 @@
 package io.github.csihealth.csi.internal.poll;
 
 import com.google.common.collect.FluentIterable;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -89,13 +88,7 @@ final class ExpectedVolumes {
     if (list.hasSameVolumesAs(lastList)) {
       return List.of();
     }
-    var dropped = new ArrayList<String>();
-    for (String volume : polled) {
-      if (lastList.includes(volume) && !list.includes(volume)) {
-        dropped.add(volume);
-      }
-    }
-    return dropped;
+    return polled.filter(volume -> lastList.includes(volume) && !list.includes(volume)).toList();
   }
 
   /**

@@ -240,7 +240,7 @@ public abstract class ObjectWriter<T, W extends Write> {
    * handled like any other, but its copy of the object is kept only if no newer copy is known.
    */
   public final Step<W> completed(W write, Response response) {
-    boolean isLatestWrite = write == inFlight;
+    boolean isLatestWrite = isInFlight(write);
     release(write);
     hasConflict = response.status() == 409;
     JsonNode json = response.objectWithoutManagedFields();
@@ -278,9 +278,14 @@ public abstract class ObjectWriter<T, W extends Write> {
 
   /** Marks a write as no longer in flight, even if it was not sent. */
   protected final void release(W write) {
-    if (write == inFlight) {
+    if (isInFlight(write)) {
       inFlight = null;
     }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // An earlier write may have had the same content.
+  private boolean isInFlight(W write) {
+    return write == inFlight;
   }
 
   /** Counts a stored write for the rate limits. Returns the step, with a warning if one is due. */

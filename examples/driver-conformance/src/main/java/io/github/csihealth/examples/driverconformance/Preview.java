@@ -188,7 +188,7 @@ final class Preview implements AutoCloseable {
       problems.add("a change to only the message is stored at most once in 5 minutes");
     }
     plan.problem().ifPresent(problems::add);
-    return problems;
+    return List.copyOf(problems);
   }
 
   private ApiAnswer send(String claim, ClaimWrite patch) {

@@ -26,10 +26,8 @@ final class UnixListener extends AbstractNioMessageChannel implements ServerChan
 
   private final ChannelConfig config =
       new DefaultChannelConfig(this) {
-        /**
-         * Stops accepting clients. After a failed accept, Netty turns auto-read off for one second,
-         * so that a process without free file descriptors does not retry in a busy loop.
-         */
+        // Stops accepting clients. After a failed accept, Netty turns auto-read off for one second,
+        // so that a process without free file descriptors does not retry in a busy loop.
         @Override
         protected void autoReadCleared() {
           clearReadPending();

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
 import org.apache.commons.io.ByteOrderMark;
-import org.apache.commons.io.Charsets;
 import org.apache.commons.io.input.BOMInputStream;
 
 /**
@@ -25,6 +24,7 @@ public record EncodedText(InputStream bytes, Charset charset) {
             .setByteOrderMarks(ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
             .setInclude(true)
             .get();
-    return new EncodedText(bytes, Charsets.toCharset(bytes.getBOMCharsetName(), UTF_8));
+    String charset = bytes.getBOMCharsetName();
+    return new EncodedText(bytes, charset == null ? UTF_8 : Charset.forName(charset));
   }
 }
