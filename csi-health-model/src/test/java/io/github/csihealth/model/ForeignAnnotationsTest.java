@@ -49,7 +49,11 @@ class ForeignAnnotationsTest {
     "Fri Apr  3 06:32:36 -03 2026",
     "Fri Apr  3 15:17:36 +0545 2026",
     "Fri Apr  3 09:32:36 -00 2026",
-    "Fri Apr  3 11:32:36 CEST 2026"
+    "Fri Apr  3 11:32:36 CEST 2026",
+    "Fri Apr  3 02:32:36 PDT 2026",
+    "Fri Apr  3 18:32:36 JST 2026",
+    "Fri Apr  3 15:02:36 IST 2026",
+    "Fri Apr  3 10:32:36 BST 2026"
   })
   void vsphereWritesItsLocalTime(String time) {
     Claim claim = claim(Map.of(VSPHERE, "inaccessible", VSPHERE + "-timestamp", time));
