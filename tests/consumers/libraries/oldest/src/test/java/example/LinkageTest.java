@@ -1,11 +1,13 @@
 package example;
 
+import static com.tngtech.archunit.core.domain.properties.HasName.Utils.namesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Test;
  */
 class LinkageTest {
   private static final String ANY_TARGET = ".*";
+  private static final JavaClass OBJECT = new ClassFileImporter().importClass(Object.class);
   private static final JavaClasses PUBLISHED =
       new ClassFileImporter()
           .withImportOption(
@@ -88,13 +91,20 @@ class LinkageTest {
   private static boolean resolves(AccessTarget target) {
     if (target instanceof AccessTarget.CodeUnitAccessTarget call) {
       // The JVM also matches the return type.
-      return Stream.concat(
-              call.getOwner().getAllMethods().stream(), call.getOwner().getConstructors().stream())
+      return codeUnitsOf(call.getOwner())
           .anyMatch(member ->
               member.getName().equals(call.getName())
-                  && member.getRawParameterTypes().equals(call.getRawParameterTypes())
-                  && member.getRawReturnType().equals(call.getRawReturnType()));
+                  && namesOf(member.getRawParameterTypes())
+                      .equals(namesOf(call.getRawParameterTypes()))
+                  && member.getRawReturnType().getName().equals(call.getRawReturnType().getName()));
     }
     return target.resolveMember().isPresent();
+  }
+
+  /** The JVM also looks for an interface's method in {@code Object}. */
+  private static Stream<JavaCodeUnit> codeUnitsOf(JavaClass type) {
+    return Stream.concat(
+        type.getAllMethods().stream(),
+        type.isInterface() ? OBJECT.getMethods().stream() : type.getConstructors().stream());
   }
 }
