@@ -10,7 +10,7 @@ import java.util.function.Predicate;
  * @param reports the reports that are certain, by volume handle
  * @param confirmed tests whether the poll checked a volume successfully
  * @param needsListInterval whether the caller should wait for its whole list interval before the
- *     next poll; see {@code HealthPoller.lists}
+ *     next poll; see {@code HealthPoller.needsListInterval}
  */
 record PollResult(
     Map<String, VolumeHealthReport> reports,
