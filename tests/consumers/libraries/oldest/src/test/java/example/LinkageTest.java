@@ -1,5 +1,6 @@
 package example;
 
+import static com.tngtech.archunit.core.domain.JavaModifier.PUBLIC;
 import static com.tngtech.archunit.core.domain.properties.HasName.Utils.namesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -90,7 +91,8 @@ class LinkageTest {
 
   private static boolean resolves(AccessTarget target) {
     if (target instanceof AccessTarget.CodeUnitAccessTarget call) {
-      // The JVM also matches the return type.
+      // The JVM also matches the return type. Types are compared by name, because OBJECT comes
+      // from another import.
       return codeUnitsOf(call.getOwner())
           .anyMatch(member ->
               member.getName().equals(call.getName())
@@ -101,10 +103,12 @@ class LinkageTest {
     return target.resolveMember().isPresent();
   }
 
-  /** The JVM also looks for an interface's method in {@code Object}. */
+  /** The JVM also looks for an interface's method among the public ones of {@code Object}. */
   private static Stream<JavaCodeUnit> codeUnitsOf(JavaClass type) {
     return Stream.concat(
         type.getAllMethods().stream(),
-        type.isInterface() ? OBJECT.getMethods().stream() : type.getConstructors().stream());
+        type.isInterface()
+            ? OBJECT.getMethods().stream().filter(method -> method.getModifiers().contains(PUBLIC))
+            : type.getConstructors().stream());
   }
 }
