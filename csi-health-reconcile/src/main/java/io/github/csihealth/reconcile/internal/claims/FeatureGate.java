@@ -145,9 +145,9 @@ final class FeatureGate {
   }
 
   /**
-   * Whether the feature gate seems to be disabled for the whole cluster. This decides what is
-   * logged. It becomes true when a write is dropped before any was stored, or while the cluster is
-   * paused. It becomes false when a write is stored.
+   * Whether the feature gate seems to be disabled for the whole cluster. It becomes true when a
+   * write is dropped before any was stored, or while the cluster is paused. It becomes false when a
+   * write is stored.
    */
   boolean seemsDisabled() {
     return seemsDisabled;

@@ -13,12 +13,19 @@ import java.time.Instant;
  * @param since when its conditions were first reported
  * @param isTransition whether the health is known to have been different before {@code since}. An
  *     older stored transition time is then replaced, even if the conditions are the same
+ * @param hasUnverifiedConditions whether some of its conditions come from the PVC's annotation
+ *     instead of the driver
  */
-public record TimedReport(VolumeHealthReport report, Instant since, boolean isTransition) {
+public record TimedReport(
+    VolumeHealthReport report,
+    Instant since,
+    boolean isTransition,
+    boolean hasUnverifiedConditions) {
 
   /** Returns a report about whose predecessors nothing is known. */
   public static TimedReport of(VolumeHealthReport report, Instant now) {
-    return new TimedReport(report, now, /* isTransition= */ false);
+    return new TimedReport(
+        report, now, /* isTransition= */ false, /* hasUnverifiedConditions= */ false);
   }
 
   boolean isUnknown() {
