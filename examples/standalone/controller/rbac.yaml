@@ -8,10 +8,13 @@ metadata: {name: my-controller}
 rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims, persistentvolumes]
-    verbs: [list, watch] # For annotations(true), add patch on persistentvolumeclaims.
+    verbs: [list, watch]
   - apiGroups: [""]
     resources: [persistentvolumeclaims/status]
     verbs: [patch]
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    verbs: [patch] # Without the CSIVolumeHealth feature gate, health is stored in an annotation.
   - apiGroups: [""]
     resources: [events]
     verbs: [create, patch, list] # list is optional: it announces recoveries during a restart.

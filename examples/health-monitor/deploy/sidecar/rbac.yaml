@@ -14,10 +14,14 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims/status]
     verbs: [patch]
-  # Events are in the namespaces of their claims.
+  # Without the CSIVolumeHealth feature gate, health is stored in an annotation.
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    verbs: [patch]
+  # Events are in the namespaces of their PVCs. The list shows what was reported before a restart.
   - apiGroups: [""]
     resources: [events]
-    verbs: [create, patch]
+    verbs: [create, patch, list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

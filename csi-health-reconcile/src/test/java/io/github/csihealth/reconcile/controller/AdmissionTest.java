@@ -25,6 +25,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AdmissionTest {
   private final ClaimControllerFixture fixture = new ClaimControllerFixture();
 
+  private void disableAnnotations() {
+    fixture.options.annotations(false);
+    fixture.restart();
+  }
+
   /**
    * The webhook drops the health of all PVCs but one, which is created an hour later.
    *
@@ -75,6 +80,7 @@ class AdmissionTest {
    */
   @Test
   void namespacesTakeTurnsAtTrialsAndRepeatedDropsDoNotPauseTheClusterAgain() {
+    disableAnnotations();
     for (int namespace = 0; namespace < 3; namespace++) {
       fixture.api.strippingWebhook().select("ns" + namespace);
       for (int i = 0; i < 50; i++) {
@@ -102,6 +108,7 @@ class AdmissionTest {
     "1, 12"
   })
   void onceHealthWasStoredNoPvcWaitsForAnother(int namespaces, int pvcsPerNamespace) {
+    disableAnnotations();
     fixture.createAndReport("first", SLOW);
     fixture.runSeconds(1);
     int dropped = namespaces * pvcsPerNamespace;
@@ -121,6 +128,7 @@ class AdmissionTest {
   /** The first two PVCs pause their namespace. The third PVC gets the next trial. */
   @Test
   void pvcsOfOneNamespaceTakeTurnsAtTrials() {
+    disableAnnotations();
     fixture.api.strippingWebhook().select("one", "two");
     fixture.createAndReport("one", LOST);
     fixture.createAndReport("two", LOST);
@@ -132,6 +140,7 @@ class AdmissionTest {
 
   @Test
   void aDisabledFeatureGateCostsFewWritesHoweverManyNamespacesThereAre() {
+    disableAnnotations();
     fixture.api.disableGate();
     for (int i = 0; i < 200; i++) {
       fixture.createAndReport("ns" + i % 50 + "." + i, SLOW);

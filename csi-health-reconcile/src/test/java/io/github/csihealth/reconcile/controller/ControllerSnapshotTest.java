@@ -31,6 +31,7 @@ class ControllerSnapshotTest {
   void aWriteIsPendingWithTheFeatureGateDisabledIfThePvcHasHealth() {
     fixture.reportAndSettle("data", SLOW);
     fixture.api.disableGate();
+    fixture.options.annotations(false);
     fixture.restart();
     // The dropped write to many-0 shows the controller that the gate is disabled. That write is
     // not pending, because the cluster cannot store it.

@@ -30,6 +30,12 @@ class EventHistoryTest {
 
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
 
+  private void storeNoHealth() {
+    fixture.api.disableGate();
+    fixture.options.annotations(false);
+    fixture.restartWithoutRunning();
+  }
+
   /** Changes the first Event of the PVC. The values fill each %s of the patch. */
   private void forgeEvent(String patch, Object... values) {
     fixture.api.events().forge(fixture.api.eventsOf("data").get(0), Shop.json(patch, values));
@@ -37,7 +43,7 @@ class EventHistoryTest {
 
   @Test
   void aRecoveryDuringARestartIsAnnounced() {
-    fixture.api.disableGate();
+    storeNoHealth();
     fixture.reportAndSettle("data", SLOW);
     fixture.restart();
     assertThat(fixture.controller().snapshot().unhealthyClaims())
@@ -94,7 +100,7 @@ class EventHistoryTest {
     "403, Abnormal 1"
   })
   void aFailedListOfEventsIsRetriedUnlessItIsRejected(int code, String lastEvent) {
-    fixture.api.disableGate();
+    storeNoHealth();
     fixture.reportAndSettle("data", SLOW);
     fixture.respondTo(EVENT_LISTS, FakeApiServer.status(code));
     fixture.restart();
@@ -105,7 +111,7 @@ class EventHistoryTest {
 
   @Test
   void aListedEventReplacesOneOfTheSameStateThatCouldNotBeCreated() {
-    fixture.api.disableGate();
+    storeNoHealth();
     fixture.reportAndSettle("data", SLOW);
     fixture.respondTo("/events", FakeApiServer.status(500));
     fixture.restart();
@@ -122,7 +128,7 @@ class EventHistoryTest {
   /** Six Warnings and five recoveries fill several pages. Only the last PVC stays unhealthy. */
   @Test
   void theLatestEventIsFoundOnAnyPageOfTheList() {
-    fixture.api.disableGate();
+    storeNoHealth();
     fixture.createAndReportMany(6, SLOW);
     fixture.runSeconds(1);
     IntStream.range(0, 5).forEach(i -> fixture.report("many-" + i, HEALTHY));
@@ -133,7 +139,7 @@ class EventHistoryTest {
 
   @Test
   void otherEventsOfTheSourceAreIgnored() {
-    fixture.api.disableGate();
+    storeNoHealth();
     fixture.reportAndSettle("data", SLOW);
     forgeEvent("{'reason': 'Resized'}");
     fixture.restart();
@@ -170,7 +176,7 @@ class EventHistoryTest {
 
   @Test
   void aListWhoseLaterPageFailsStartsAgain() {
-    fixture.api.disableGate();
+    storeNoHealth();
     fixture.createAndReportMany(EVENTS_PER_PAGE + 1, SLOW);
     fixture.runSeconds(1);
     fixture.respondTo("continue=", FakeApiServer.status(500));
@@ -279,7 +285,7 @@ class EventHistoryTest {
   /** With the option {@code after}, a new controller takes over the Warnings of the old one. */
   @Test
   void aSuccessorAnnouncesARecoveryEvenIfEventsCannotBeListed() {
-    fixture.api.disableGate();
+    storeNoHealth();
     fixture.api.events().forbidListing();
     fixture.create("healthy");
     fixture.report("healthy", HEALTHY);
@@ -294,7 +300,7 @@ class EventHistoryTest {
   /** A successor repeats an inherited Warning, because another replica may have emitted Events. */
   @Test
   void aWarningIsHandedOnThroughASuccessorThatGotNoReportAndIsThenRepeated() {
-    fixture.api.disableGate();
+    storeNoHealth();
     fixture.api.events().forbidListing();
     fixture.reportAndSettle("data", SLOW);
     for (int restarts = 0; restarts < 2; restarts++) {
@@ -308,7 +314,7 @@ class EventHistoryTest {
 
   @Test
   void aReportThatArrivesBeforeTheListOfEventsRepeatsNoWarning() {
-    fixture.api.disableGate();
+    storeNoHealth();
     int pvcs = 2 * EVENTS_PER_PAGE + 1; // Their Events need three pages.
     fixture.createAndReportMany(pvcs, SLOW);
     fixture.runSeconds(1);

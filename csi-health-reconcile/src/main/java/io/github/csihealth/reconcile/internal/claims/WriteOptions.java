@@ -11,22 +11,27 @@ import java.util.Optional;
  * Which PVCs get their health written, and in which form.
  *
  * @param driver the CSI driver whose PVCs are written
- * @param annotates whether to fall back to an annotation while the API server drops the status
  * @param storesExplicitHealth whether to store Healthy and Unknown, besides adverse conditions
  */
-public record WriteOptions(String driver, boolean annotates, boolean storesExplicitHealth) {
+public record WriteOptions(
+    String driver, AnnotationMode annotations, boolean storesExplicitHealth) {
 
-  /** Returns the default options, which store only adverse conditions, and only in the status. */
+  /** Returns options that store only adverse conditions, and only in the status. */
   public static WriteOptions forDriver(String driver) {
-    return new WriteOptions(driver, /* annotates= */ false, /* storesExplicitHealth= */ false);
+    return new WriteOptions(driver, AnnotationMode.DISABLED, /* storesExplicitHealth= */ false);
   }
 
   public WriteOptions withAnnotations() {
-    return new WriteOptions(driver, /* annotates= */ true, storesExplicitHealth);
+    return new WriteOptions(driver, AnnotationMode.REQUIRED, storesExplicitHealth);
   }
 
   public WriteOptions withExplicitHealth() {
-    return new WriteOptions(driver, annotates, /* storesExplicitHealth= */ true);
+    return new WriteOptions(driver, annotations, /* storesExplicitHealth= */ true);
+  }
+
+  /** Whether to fall back to an annotation while the API server drops the status. */
+  boolean annotates() {
+    return annotations != AnnotationMode.DISABLED;
   }
 
   /** Returns why this driver must not write the health of the PV to the PVC; empty if it may. */
@@ -43,7 +48,7 @@ public record WriteOptions(String driver, boolean annotates, boolean storesExpli
 
   /** The PVC's health in the places that are written with these options. */
   VolumeHealthStatus storedHealth(Claim claim) {
-    return annotates
+    return annotates()
         ? StoredHealth.inStatusOrAnnotation(claim)
         : claim.healthIn(HealthPlace.STATUS);
   }

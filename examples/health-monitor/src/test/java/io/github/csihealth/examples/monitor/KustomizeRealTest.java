@@ -88,7 +88,7 @@ class KustomizeRealTest {
             """;
     String kustomization = "namespace: prod\nnamePrefix: my-\n";
     Built before = buildWith(kustomization, manifests);
-    Built after = buildWith(kustomization, manifests, "sidecar", "non-root", "annotations");
+    Built after = buildWith(kustomization, manifests, "sidecar", "non-root", "secrets");
 
     assertThat(after.objects()).containsAllEntriesOf(before.objects());
     assertThat(after.monitors()).hasSize(1);
@@ -228,9 +228,7 @@ class KustomizeRealTest {
       textBlock =
           """
           driver      | added       | variable                          | resource               | verb
-          statefulset | annotations | HEALTH_MONITOR_ANNOTATE_CLAIMS    | persistentvolumeclaims | patch
           statefulset | secrets     | HEALTH_MONITOR_USE_VOLUME_SECRETS | secrets                | get
-          deployment  | annotations | HEALTH_MONITOR_ANNOTATE_CLAIMS    | persistentvolumeclaims | patch
           deployment  | secrets     | HEALTH_MONITOR_USE_VOLUME_SECRETS | secrets                | get
           """)
   void optionalComponentsSetAVariableAndAddAPermission(

@@ -14,7 +14,6 @@ import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.testkit.support.NeedsTools;
 import io.github.csihealth.testkit.support.Ports;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -47,9 +46,9 @@ class UpgradeRealIT {
   void anUnhealthyVolumeAlertsAndItsHealthMovesToTheStatusSilently(boolean isOldest)
       throws Exception {
     cluster = isOldest ? RealCluster.oldest() : RealCluster.withFeatureGateDisabled();
-    kubectl("apply -k " + withAnnotations());
+    kubectl("apply -k deploy");
     int metricsPort = Ports.free();
-    String[] flags = {"--annotate-claims", "--http-endpoint=127.0.0.1:" + metricsPort};
+    String[] flags = {"--http-endpoint=127.0.0.1:" + metricsPort};
     boolean honorsLabels = isOldest; // Unrelated, but this covers both settings in two runs.
     try (var monitor = new ReplicaFixture(cluster);
         var prometheus = new Prometheus(metricsPort, folder, honorsLabels)) {
@@ -101,16 +100,6 @@ class UpgradeRealIT {
       assertThat(monitor.events("orders")).isEqualTo(events);
       monitor.until("an alert", () -> prometheus.alerts().contains(alert.formatted("orders")));
     }
-  }
-
-  /** The deployment with the component for annotations. */
-  private Path withAnnotations() throws IOException {
-    Path here = Files.createTempDirectory(Path.of("target"), "deploy");
-    Path deploy = here.toAbsolutePath().relativize(Path.of("deploy").toAbsolutePath());
-    Files.writeString(
-        here.resolve("kustomization.yaml"),
-        "resources: [%s]\ncomponents: [%s/annotations]\n".formatted(deploy, deploy));
-    return here;
   }
 
   private List<String> status(ReplicaFixture monitor) {

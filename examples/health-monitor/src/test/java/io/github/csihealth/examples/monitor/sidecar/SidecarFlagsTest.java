@@ -117,20 +117,20 @@ class SidecarFlagsTest {
   }
 
   @Test
-  void healthIsAnnotatedOnRequest() throws IOException {
-    server.setVolumeHealthEnabled(false);
-    server.boundClaim("shop", "data", driver.name(), "vol-1");
-    driver.setHealth("vol-1", SLOW);
-    start("--annotate-claims", "--list-volumes-interval=20ms");
-    eventually("it is annotated", () -> !server.claim("shop", "data").health().isHealthy());
-  }
-
-  @Test
-  void healthIsNotAnnotatedByDefault() throws IOException {
+  void healthIsAnnotatedByDefault() throws IOException {
     server.setVolumeHealthEnabled(false);
     server.boundClaim("shop", "data", driver.name(), "vol-1");
     driver.setHealth("vol-1", SLOW);
     start("--list-volumes-interval=20ms");
+    eventually("it is annotated", () -> !server.claim("shop", "data").health().isHealthy());
+  }
+
+  @Test
+  void annotationsCanBeDisabled() throws IOException {
+    server.setVolumeHealthEnabled(false);
+    server.boundClaim("shop", "data", driver.name(), "vol-1");
+    driver.setHealth("vol-1", SLOW);
+    start("--annotate-claims=false", "--list-volumes-interval=20ms");
     eventually("it tries the status", () -> server.requestCount("patch", CLAIMS, "status") > 0);
     awaitPolls();
     assertThat(server.requestCount("patch", CLAIMS, "")).isZero();
