@@ -3,6 +3,7 @@ package io.github.csihealth.reconcile.controller;
 import static io.github.csihealth.reconcile.fixtures.Conditions.LOST;
 import static io.github.csihealth.reconcile.fixtures.Conditions.OFFLINE;
 import static io.github.csihealth.reconcile.fixtures.Conditions.SLOW;
+import static io.github.csihealth.reconcile.fixtures.Conditions.withFailedCheck;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.EVENTS;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.PATCHES;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -34,7 +35,9 @@ class ControllerMissingVolumeTest {
   }
 
   @Test
-  void byDefaultAMissingVolumeGetsOnlyARetriedEventAndAMetric() {
+  void withoutTheConditionAMissingVolumeGetsOnlyARetriedEventAndAMetric() {
+    fixture.options.missingVolumeCondition(false);
+    fixture.restart();
     fixture.respondTo(EVENTS, new ApiAnswer(503, Map.of(), ""));
     reportMissingAndRunAMinute();
     fixture.healNetwork();
@@ -54,7 +57,7 @@ class ControllerMissingVolumeTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void theVolumeNotFoundConditionIsOptInAndClearsNoOther(boolean enabled) {
+  void theVolumeNotFoundConditionIsOptionalAndClearsNoOther(boolean enabled) {
     fixture.options.missingVolumeCondition(enabled);
     fixture.restart();
     reportAndRunAMinute(LOST);
@@ -69,7 +72,8 @@ class ControllerMissingVolumeTest {
   }
 
   @Test
-  void byDefaultEachMissingVolumeKeepsItsFaultsAndGetsNoCondition() {
+  void withoutTheConditionEachMissingVolumeKeepsItsFaults() {
+    fixture.options.missingVolumeCondition(false);
     fixture.create("logs");
     reportAndRunAMinute(SLOW);
     fixture.restart();
@@ -86,7 +90,6 @@ class ControllerMissingVolumeTest {
   @Test
   void theVolumeNotFoundConditionIsInaccessibleAndJoinsTheFaultsFromBeforeARestart() {
     reportAndRunAMinute(OFFLINE);
-    fixture.options.missingVolumeCondition(true);
     fixture.restart();
 
     reportMissingAndRunAMinute();
@@ -95,6 +98,55 @@ class ControllerMissingVolumeTest {
         .extracting(condition -> condition.status() + "/" + condition.reason())
         .containsExactly("INACCESSIBLE/Offline", "INACCESSIBLE/VolumeNotFound");
     assertThat(fixture.controller().snapshot().missingClaims()).containsExactly("shop/data");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theConditionSurvivesARestartAndEndsWithTheNextReport(boolean hasGate) {
+    fixture.api.setGateEnabled(hasGate);
+    reportMissingAndRunAMinute();
+    fixture.restart();
+    fixture.runSeconds(600);
+    assertThat(storedReasons()).containsExactly("VolumeNotFound");
+    assertThat(fixture.controller().snapshot().unhealthyClaims()).containsOnlyKeys("shop/data");
+    assertThat(fixture.controller().unhealthyVolumes()).containsExactly("data");
+
+    reportAndRunAMinute(VolumeHealthReport.HEALTHY);
+    assertThat(storedReasons()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPartlyUnknownReportEndsTheConditionButAWhollyUnknownOneDoesNot(boolean hasGate) {
+    fixture.api.setGateEnabled(hasGate);
+    reportAndRunAMinute(LOST);
+    reportMissingAndRunAMinute();
+
+    reportAndRunAMinute(VolumeHealthReport.UNKNOWN);
+    assertThat(storedReasons()).containsExactly("Lost", "VolumeNotFound");
+
+    reportAndRunAMinute(withFailedCheck(SLOW));
+    assertThat(storedReasons()).containsExactly("Lost", "Slow");
+  }
+
+  /** The volume has moved to another node, whose monitor finds it healthy. */
+  @Test
+  void aConditionThatAnotherWriterHasClearedIsNotRestored() {
+    reportMissingAndRunAMinute();
+    fixture.clearSent();
+
+    fixture.api.stripHealth("data");
+    for (int minute = 0; minute < 60; minute++) {
+      reportMissingAndRunAMinute();
+    }
+
+    assertThat(fixture.sent(PATCHES)).isEmpty();
+    assertThat(fixture.controller().snapshot().missingClaims()).containsExactly("shop/data");
+    assertThat(fixture.events("data")).singleElement().asString().startsWith("NotFound");
+  }
+
+  private List<String> storedReasons() {
+    return fixture.stored("data").conditions().stream().map(VolumeHealthCondition::reason).toList();
   }
 
   @ParameterizedTest

@@ -78,7 +78,6 @@ class ForgedAnnotationTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aMissingVolumeStoresOnlyItsOwnConditionInTheStatus(boolean annotates) {
-    fixture.options.missingVolumeCondition(true);
     start(annotates);
     forgeDataLoss();
 
@@ -92,7 +91,6 @@ class ForgedAnnotationTest {
   @Test
   void anAnnotationFromBeforeStartupGetsNewFaultsUntilACompleteReportMovesThem() {
     forgeDataLoss();
-    fixture.options.missingVolumeCondition(true);
     start(/* annotates= */ true);
 
     fixture.reportAndSettle("data", withFailedCheck(SLOW));

@@ -94,7 +94,7 @@ class DriverOutageTest {
   }
 
   @Test
-  void aDeletedVolumeGetsAnEventAndKeepsItsFault() {
+  void aDeletedVolumeGetsAnEventAndAConditionAndKeepsItsFault() {
     fixture.addClaim("data", DISK_SLOW);
     fixture.addClaim("other", DISK_SLOW);
     fixture.start();
@@ -102,6 +102,6 @@ class DriverOutageTest {
 
     driver.forget("data");
     eventually("an Event", () -> server.list("events").toString().contains("NotFound"));
-    assertThat(fixture.conditions("data")).containsExactly("Degraded/DiskSlow");
+    fixture.awaitHealth("data", "Inaccessible/VolumeNotFound", "Degraded/DiskSlow");
   }
 }

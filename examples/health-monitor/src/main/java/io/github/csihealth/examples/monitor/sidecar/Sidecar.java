@@ -64,8 +64,11 @@ public final class Sidecar {
   public record Election(
       String leaseName, Duration leaseDuration, Duration renewDeadline, Duration retryPeriod) {}
 
-  /** The values of {@code --central-controller} and {@code --missing-volume-condition}. */
-  public record DeletedVolumes(boolean isCentral, boolean storesCondition) {}
+  /**
+   * Whether the user has enabled {@code --central-controller} and {@code
+   * --missing-volume-condition}.
+   */
+  public record DeletedVolumes(boolean isCentral, boolean asksForCondition) {}
 
   /**
    * The values of the flags of the {@code run} command.

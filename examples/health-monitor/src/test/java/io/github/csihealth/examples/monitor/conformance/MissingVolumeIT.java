@@ -6,16 +6,16 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The flag {@code --missing-volume-condition} of the packaged monitor. */
+/** How the packaged monitor shows a volume that was deleted on the backend. */
 @Tag("slow")
 class MissingVolumeIT {
 
   @AutoClose private final SidecarFixture sidecar = new SidecarFixture();
 
   @Test
-  void aDeletedVolumeGetsAConditionOnRequest() throws Exception {
+  void aDeletedVolumeGetsACondition() throws Exception {
     sidecar.bind("deleted", degraded("DiskSlow"));
-    sidecar.start("--missing-volume-condition");
+    sidecar.start();
     sidecar.untilStored("deleted", "Degraded/DiskSlow");
     sidecar.driver.forget("deleted");
     sidecar.untilStored("deleted", "Degraded/DiskSlow", "Inaccessible/VolumeNotFound");

@@ -83,6 +83,14 @@ class SidecarFlagsTest {
         .containsPattern("WARN .*--missing-volume-condition has no effect, because driver");
   }
 
+  @Test
+  void aDefaultThatHasNoEffectWithTheDriverIsNotLogged() throws IOException {
+    driver.controllerCapabilities(GET_VOLUME_HEALTH);
+    start();
+    eventually("it has started", () -> !server.requests().isEmpty());
+    assertThat(sidecar.stop().err()).doesNotContain("no effect");
+  }
+
   @ParameterizedTest
   @CsvSource({
     // flag,                               is sent
@@ -137,16 +145,17 @@ class SidecarFlagsTest {
   }
 
   @Test
-  void aDeletedVolumeGetsAConditionOnRequest() throws IOException {
+  void aDeletedVolumeGetsAConditionByDefault() throws IOException {
     server.boundClaim("shop", "data", driver.name(), "deleted");
-    start("--central-controller", "--missing-volume-condition", "--list-volumes-interval=20ms");
+    start("--central-controller", "--list-volumes-interval=20ms");
     eventually("it is stored", () -> server.list(CLAIMS).toString().contains("VolumeNotFound"));
   }
 
   @Test
-  void aDeletedVolumeGetsOnlyAnEventByDefault() throws IOException {
+  void theConditionOfADeletedVolumeCanBeDisabled() throws IOException {
     server.boundClaim("shop", "data", driver.name(), "deleted");
-    start("--central-controller", "--list-volumes-interval=20ms");
+    start(
+        "--central-controller", "--missing-volume-condition=false", "--list-volumes-interval=20ms");
     eventually("an Event", () -> !server.list("events").isEmpty());
     awaitPolls();
     assertThat(server.requestCount("patch", CLAIMS, "*")).isZero();

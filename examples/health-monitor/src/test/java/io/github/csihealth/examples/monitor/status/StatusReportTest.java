@@ -84,7 +84,10 @@ class StatusReportTest {
   private void runSidecar(String namespace, Instant end, VolumeHealthStatusType... statuses)
       throws Exception {
     var controller =
-        ClaimHealthController.builder(DRIVER).heartbeat(namespace, Duration.ofMinutes(1)).build();
+        ClaimHealthController.builder(DRIVER)
+            .annotations(false)
+            .heartbeat(namespace, Duration.ofMinutes(1))
+            .build();
     var report =
         VolumeHealthReport.of(
             Stream.of(statuses)
