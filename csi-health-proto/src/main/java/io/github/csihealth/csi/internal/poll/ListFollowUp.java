@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class ListFollowUp {
 
   private final ControllerGetCalls getCalls;
-  private final Audit audit = new Audit();
+  private final CentralAudit audit = new CentralAudit();
 
   ListFollowUp(ControllerGetCalls getCalls) {
     this.getCalls = getCalls;

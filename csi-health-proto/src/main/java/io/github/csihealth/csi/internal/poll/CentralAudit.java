@@ -1,10 +1,6 @@
 package io.github.csihealth.csi.internal.poll;
 
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Iterables;
-import com.google.common.collect.Ordering;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -12,7 +8,7 @@ import java.util.stream.Stream;
  * Picks a few unlisted volumes per poll to check that they exist: a health list omits healthy and
  * deleted volumes alike.
  */
-final class Audit {
+final class CentralAudit {
 
   private static final int MAX_VOLUMES = 32;
 
@@ -22,8 +18,7 @@ final class Audit {
    */
   private static final int SKIPS_AFTER_FAILURE = 60;
 
-  /** The next sample starts after this handle. The empty string sorts before every handle. */
-  private String lastAudited = "";
+  private final Rotation rotation = new Rotation();
 
   private boolean callsAreKnownToWork;
   private int skipsLeft;
@@ -38,17 +33,8 @@ final class Audit {
       skipsLeft--;
       return Set.of();
     }
-    // False sorts before true, so the volumes that have not had their turn come first.
-    Comparator<String> order =
-        Comparator.comparing(this::hasHadItsTurn).thenComparing(Comparator.naturalOrder());
     int sampleSize = callsAreKnownToWork ? MAX_VOLUMES : 1;
-    List<String> sample = Ordering.from(order).leastOf(unlisted.iterator(), sampleSize);
-    lastAudited = Iterables.getLast(sample, lastAudited);
-    return ImmutableSet.copyOf(sample);
-  }
-
-  private boolean hasHadItsTurn(String volume) {
-    return volume.compareTo(lastAudited) <= 0;
+    return ImmutableSet.copyOf(rotation.takeNext(unlisted, sampleSize));
   }
 
   /** Records whether per-volume calls work, given the responses to all such calls of the poll. */
