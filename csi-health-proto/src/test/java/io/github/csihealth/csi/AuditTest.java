@@ -36,14 +36,6 @@ class AuditTest {
   private final DeletionFixture fixture = new DeletionFixture(driver);
 
   @Test
-  void unlistedVolumesAreNotAuditedByDefault() {
-    driver.scriptGet("v1", Status.NOT_FOUND);
-    driver.scriptPages(lastPage(healthy("v2")));
-    assertThat(fixture.missingAfterPolls(3)).isEmpty();
-    assertThat(driver.gets).isEmpty();
-  }
-
-  @Test
   void unlistedVolumesAreAuditedInTurn() {
     fixture.restartAsCentralWithEmptyList();
     List<String> volumes = IntStream.range(100, 200).mapToObj(i -> "v" + i).toList();

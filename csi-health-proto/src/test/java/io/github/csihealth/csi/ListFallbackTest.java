@@ -58,7 +58,9 @@ class ListFallbackTest {
   private static final List<String> VOLUMES = List.of("v1", "v2");
 
   @AutoClose private final FakeControllerPlugin driver = new FakeControllerPlugin();
-  private final HealthPoller poller = HealthPoller.on(driver.channel);
+
+  /** Has no audit, so that each per-volume call stands in for a list, or follows up on one. */
+  private final HealthPoller poller = HealthPoller.on(driver.channel).withAuditSize(0);
 
   ListFallbackTest() {
     driver.scriptGet("v1", degraded("v1", "A"));

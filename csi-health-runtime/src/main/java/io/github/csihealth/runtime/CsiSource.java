@@ -43,19 +43,15 @@ import java.util.function.UnaryOperator;
  *
  * <h2>Deleted volumes</h2>
  *
- * <p><b>By default, a volume that was deleted on the backend gets a condition only if the driver
- * reports one</b>, such as {@code Inaccessible/VolumeNotFound}. A driver that lists health must
- * have that condition in its list too, because an omitted volume counts as healthy.
- *
- * <p>If the driver only returns {@code NOT_FOUND}, the monitor has to infer the deletion. By
- * default, it does that only if the driver lists health, and only for a volume that it has seen
- * before. A list may omit the healthy volumes, and the monitor then misses their deletion. And an
- * inferred deletion gets an Event, but no condition. For such a driver, set both of these options:
+ * <p>A driver should report a volume that was deleted on the backend as {@code
+ * Inaccessible/VolumeNotFound}, in its list too. If it only returns {@code NOT_FOUND}, the monitor
+ * infers the deletion of a volume that it has seen in a list, and stores that condition itself. Any
+ * other volume that the driver does not find may belong to another node, so its PVC only turns
+ * stale. If one controller plugin knows all volumes, say so, and those PVCs get the condition too:
  *
  * <pre>{@code
  * HealthMonitor.builder(api, "csi.vendor.com")
  *     .source(CsiSource.of(channel).withPoller(poller -> poller.withCentralController(true)))
- *     .controller(options -> options.missingVolumeCondition(true))
  *     .start();
  * }</pre>
  *
@@ -88,9 +84,6 @@ public final class CsiSource {
   /**
    * Returns a source that polls the controller plugin on this channel. Close the channel yourself,
    * after the monitor.
-   *
-   * <p>With this source, a deleted volume gets a condition only if the driver reports one. If your
-   * driver returns {@code NOT_FOUND} instead, see "Deleted volumes" in {@link CsiSource}.
    */
   public static CsiSource of(Channel channel) {
     return new CsiSource(

@@ -12,7 +12,7 @@ import java.util.List;
  */
 record Outcome(Scenario scenario, double longestWait, List<Poll> polls) {
   /** A poll that began at minute {@code start}. Its calls and failures include lists. */
-  record Poll(double start, int calls, int failures, boolean hasListed) {}
+  record Poll(double start, int calls, int auditCalls, int failures, boolean hasListed) {}
 
   @CanIgnoreReturnValue
   Outcome assertWaitAtMost(double minutes) {
@@ -40,11 +40,12 @@ record Outcome(Scenario scenario, double longestWait, List<Poll> polls) {
     return this;
   }
 
-  /** Asserts that the only call of each poll was a successful list. */
+  /** Asserts that each poll made one successful list, and no other call except for the audit. */
   void assertOnlyLists() {
     assertThat(polls)
         .as("polls with %s", scenario)
         .isNotEmpty()
-        .allMatch(poll -> poll.hasListed && poll.calls == 1);
+        .allMatch(poll -> poll.hasListed && poll.calls - poll.auditCalls == 1)
+        .allMatch(poll -> poll.auditCalls <= 32);
   }
 }

@@ -77,7 +77,9 @@ final class PollerSimulation {
       } else {
         pollController(hasPvc, isFirstPoll);
       }
-      polls.add(new Outcome.Poll(start, traffic.calls, traffic.failures, traffic.hasListed));
+      polls.add(
+          new Outcome.Poll(
+              start, traffic.calls, traffic.auditCalls, traffic.failures, traffic.hasListed));
       time.pass(pauseAfterPoll(start, isFirstPoll));
     }
     return new Outcome(scenario, longestWait, polls);

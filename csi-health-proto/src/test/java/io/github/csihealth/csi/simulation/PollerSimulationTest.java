@@ -7,6 +7,7 @@ import static io.grpc.Status.Code.OK;
 import static io.grpc.Status.Code.RESOURCE_EXHAUSTED;
 import static io.grpc.Status.Code.UNAVAILABLE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.grpc.Status.Code;
 import java.util.ArrayList;
@@ -556,6 +557,40 @@ class PollerSimulationTest {
         }
       }
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theAuditLeavesEnoughOfAQuotaForEachList(Quota.Kind kind) {
+    for (int perMinute : List.of(9, 12, 15, 20, 27, 40, 70)) {
+      for (Host host : List.of(Host.SIDECAR, Host.MONITOR)) {
+        for (Code code : List.of(RESOURCE_EXHAUSTED, INTERNAL)) {
+          var limit = new Limit(/* size= */ 50, perMinute, /* perList= */ 3);
+          var quota = new Quota(kind, limit.perMinute);
+          Outcome outcome =
+              throttled(limit, quota, code)
+                  .offering(Rpcs.HEALTH_LIST)
+                  .polledBy(host)
+                  .endingListsWith(minute -> quota.tryAcquire(limit.perList, minute) ? OK : code)
+                  .countCallsUntil(240);
+          outcome.assertOnlyLists();
+          assertThat(outcome.polls().stream().mapToInt(Outcome.Poll::auditCalls).sum())
+              .as("the audit goes on")
+              .isGreaterThan(outcome.polls().size() / 2);
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SIDECAR, 45", "MONITOR, 343"})
+  void theAuditReachesItsFullSizeSoonerIfPollsAreRarer(Host host, int minute) {
+    List<Outcome.Poll> polls =
+        new Scenario(50).offering(Rpcs.HEALTH_LIST).polledBy(host).countCallsUntil(360).polls();
+
+    Outcome.Poll firstFull =
+        polls.stream().filter(poll -> poll.auditCalls() == 32).findFirst().orElseThrow();
+    assertThat(firstFull.start()).isCloseTo(minute, within(3.0));
   }
 
   @ParameterizedTest

@@ -5,6 +5,7 @@ import static io.grpc.Status.Code.DEADLINE_EXCEEDED;
 import static io.grpc.Status.Code.OK;
 
 import io.github.csihealth.csi.HealthMapping;
+import io.github.csihealth.csi.HealthPoller;
 import io.github.csihealth.csi.internal.poll.Options;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
@@ -42,6 +43,9 @@ final class SimulatedDriver extends Channel {
 
     int calls;
     int failures;
+
+    /** How many of the calls were those of the audit. */
+    int auditCalls;
 
     /** Whether a list has succeeded. */
     boolean hasListed;
@@ -83,6 +87,9 @@ final class SimulatedDriver extends Channel {
 
   @Override
   public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+    if (HealthPoller.isAuditCall(options)) {
+      traffic.auditCalls++;
+    }
     return new Call<>(method.getBareMethodName());
   }
 

@@ -6,11 +6,10 @@ import java.util.stream.Stream;
 
 /**
  * Picks a few unlisted volumes per poll to check that they exist: a health list omits healthy and
- * deleted volumes alike.
+ * deleted volumes alike. This is for a controller that knows all volumes, so the responses can
+ * prove a deletion. Any other controller has a {@link CautiousAudit}.
  */
 final class CentralAudit {
-
-  private static final int MAX_VOLUMES = 32;
 
   /**
    * How many polls skip the audit after it fails while per-volume calls are not known to work. Such
@@ -18,10 +17,15 @@ final class CentralAudit {
    */
   private static final int SKIPS_AFTER_FAILURE = 60;
 
+  private final int maxSize;
   private final Rotation rotation = new Rotation();
 
   private boolean callsAreKnownToWork;
   private int skipsLeft;
+
+  CentralAudit(int maxSize) {
+    this.maxSize = maxSize;
+  }
 
   /**
    * Advances the audit by one poll, and returns the volumes to audit in it. Samples proceed in
@@ -33,7 +37,7 @@ final class CentralAudit {
       skipsLeft--;
       return Set.of();
     }
-    int sampleSize = callsAreKnownToWork ? MAX_VOLUMES : 1;
+    int sampleSize = callsAreKnownToWork ? maxSize : Math.min(1, maxSize);
     return ImmutableSet.copyOf(rotation.takeNext(unlisted, sampleSize));
   }
 

@@ -44,6 +44,11 @@ record ControllerFeatures(HealthRpcs rpcs, boolean canList, boolean canGet, bool
    * list may omit healthy volumes, so only per-volume calls can show which volumes were deleted.
    */
   boolean isCentralWithHealthList() {
-    return isCentral && canList && !isLegacy();
+    return isCentral && hasHealthList();
+  }
+
+  /** Returns whether the plugin has {@code ControllerListVolumeHealth}. */
+  boolean hasHealthList() {
+    return canList && !isLegacy();
   }
 }

@@ -60,7 +60,8 @@ final class ExpectedVolumes {
     removeUnpolled(polled, neverListed);
   }
 
-  private static void removeUnpolled(FluentIterable<String> polled, Set<String> tracked) {
+  /** Removes the volumes that are not polled from the tracked ones. */
+  static void removeUnpolled(FluentIterable<String> polled, Set<String> tracked) {
     if (!tracked.isEmpty()) {
       // Filter first, so that only the tracked volumes are copied, not all polled ones.
       tracked.retainAll(polled.filter(tracked::contains).toSet());

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,8 +17,10 @@ import java.util.function.Predicate;
  * @param list the complete list
  * @param isListMainSource whether the poll's health comes mainly from the list, not from the calls
  * @param inDoubt the volumes that have no report in the list, and cannot be assumed healthy
- * @param audited a sample of the other unlisted volumes, called to check that they exist
+ * @param audited the {@link CentralAudit}'s sample of the other unlisted volumes
  * @param responses the results of the calls for both sets of volumes
+ * @param auditedFaults the faults that the {@link CautiousAudit} has found in this poll
+ * @param unfound the volumes that the driver lacks, according to the {@link CautiousAudit}
  */
 record ListEvidence(
     ControllerFeatures driver,
@@ -25,16 +28,21 @@ record ListEvidence(
     boolean isListMainSource,
     Set<String> inDoubt,
     Set<String> audited,
-    GetResults<String> responses) {
+    GetResults<String> responses,
+    Map<String, VolumeHealthReport> auditedFaults,
+    Set<String> unfound) {
 
   /**
    * Returns the reports from the per-volume calls. Those of healthy audited volumes are left out,
    * so that the poll's result does not vary with the sample.
    */
   Map<String, VolumeHealthReport> followUpReports() {
-    return Maps.filterEntries(
-        responses.reports(),
-        entry -> inDoubt.contains(entry.getKey()) || !entry.getValue().isHealthy());
+    var reports = new HashMap<>(responses.reports());
+    reports
+        .entrySet()
+        .removeIf(entry -> !inDoubt.contains(entry.getKey()) && entry.getValue().isHealthy());
+    reports.putAll(auditedFaults);
+    return reports;
   }
 
   /**
@@ -102,7 +110,7 @@ record ListEvidence(
       if (reports.containsKey(volume) || responses.reports().containsKey(volume)) {
         return true;
       }
-      return omissionMeansHealthy && !needOwnReport.contains(volume);
+      return omissionMeansHealthy && !needOwnReport.contains(volume) && !unfound.contains(volume);
     };
   }
 }

@@ -14,10 +14,29 @@ import java.util.stream.Stream;
 final class ListFollowUp {
 
   private final ControllerGetCalls getCalls;
-  private final CentralAudit audit = new CentralAudit();
+  private final CentralAudit centralAudit;
+  private final CautiousAudit cautiousAudit;
 
-  ListFollowUp(ControllerGetCalls getCalls) {
+  ListFollowUp(
+      ControllerGetCalls getCalls, CentralAudit centralAudit, CautiousAudit cautiousAudit) {
     this.getCalls = getCalls;
+    this.centralAudit = centralAudit;
+    this.cautiousAudit = cautiousAudit;
+  }
+
+  void recordFailedList(ListResult list) {
+    cautiousAudit.recordFailedList(list);
+  }
+
+  /** Records the calls for all volumes that a poll has made in place of a list. */
+  void recordCallsWithoutList(Poll poll, GetResults<String> responses) {
+    if (hasCautiousAudit(poll)) {
+      cautiousAudit.recordOtherCalls(responses);
+    }
+  }
+
+  private static boolean hasCautiousAudit(Poll poll) {
+    return poll.driver().hasHealthList() && !poll.driver().isCentral();
   }
 
   /**
@@ -32,8 +51,21 @@ final class ListFollowUp {
     // Calls are spread only if they are the poll's main source of health.
     Duration spread = isListMainSource ? Duration.ZERO : poll.spread();
     GetResults<String> responses = getCalls.callVolumes(poll.driver(), inDoubt, audited, spread);
-    audit.recordResponses(audited, responses);
-    return new ListEvidence(poll.driver(), list, isListMainSource, inDoubt, audited, responses);
+    centralAudit.recordResponses(audited, responses);
+    Map<String, VolumeHealthReport> auditedFaults = Map.of();
+    if (hasCautiousAudit(poll)) {
+      cautiousAudit.recordOtherCalls(responses);
+      auditedFaults = cautiousAudit.run(poll, list, inDoubt);
+    }
+    return new ListEvidence(
+        poll.driver(),
+        list,
+        isListMainSource,
+        inDoubt,
+        audited,
+        responses,
+        auditedFaults,
+        cautiousAudit.unfound());
   }
 
   /**
@@ -51,13 +83,13 @@ final class ListFollowUp {
             .toList());
   }
 
-  /** Takes the audit's next sample from the unlisted volumes that get no call anyway. */
+  /** Takes the central audit's next sample from the unlisted volumes that get no call anyway. */
   private Set<String> takeVolumesToAudit(
       Poll poll, Map<String, VolumeHealthReport> listed, Set<String> inDoubt) {
     if (!poll.driver().isCentralWithHealthList()) {
       return Set.of();
     }
-    return audit.takeNextSample(
+    return centralAudit.takeNextSample(
         poll.streamVolumes()
             .filter(volume -> !listed.containsKey(volume) && !inDoubt.contains(volume)));
   }

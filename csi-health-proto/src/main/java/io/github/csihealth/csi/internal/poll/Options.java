@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 /**
  * The options of a poller.
  *
+ * @param auditSize the most volumes that a poll calls although a health list has omitted them
  * @param timeout how long a call may take
  * @param maxCalls the maximum number of concurrent calls
  * @param spread the time over which the calls of a poll without lists are spread
@@ -24,6 +25,7 @@ import java.util.function.Supplier;
  * @param onReport receives each report as soon as it is certain
  * @param onFailure receives each volume whose per-volume call has failed
  * @param isCentral whether the controller knows all polled volumes
+ * @param auditSize the most volumes that a poll calls although a health list has omitted them
  * @param time the clock that times the starts of the per-volume calls
  */
 public record Options(
@@ -35,6 +37,7 @@ public record Options(
     BiConsumer<String, VolumeHealthReport> onReport,
     Consumer<String> onFailure,
     boolean isCentral,
+    int auditSize,
     PollTime time) {
 
   /** The longest deadline that gRPC supports. Much longer durations overflow as nanoseconds. */
@@ -44,8 +47,11 @@ public record Options(
 
   private static final int DEFAULT_MAX_CALLS = 32;
 
+  private static final int DEFAULT_AUDIT_SIZE = 32;
+
   public Options {
     checkArgument(maxCalls > 0, "maxCalls must be positive, not %s", maxCalls);
+    checkArgument(auditSize >= 0, "the audit size must not be negative: %s", auditSize);
     timeout = clamp(timeout);
     spread = clamp(spread);
   }
@@ -64,6 +70,7 @@ public record Options(
         /* onReport= */ (volume, report) -> {},
         /* onFailure= */ volume -> {},
         /* isCentral= */ false,
+        DEFAULT_AUDIT_SIZE,
         time);
   }
 
@@ -78,36 +85,104 @@ public record Options(
 
   public Options withMaxCalls(int value) {
     return new Options(
-        timeout, value, spread, secrets, listSecrets, onReport, onFailure, isCentral, time);
+        timeout,
+        value,
+        spread,
+        secrets,
+        listSecrets,
+        onReport,
+        onFailure,
+        isCentral,
+        auditSize,
+        time);
   }
 
   public Options withSpread(Duration value) {
     return new Options(
-        timeout, maxCalls, value, secrets, listSecrets, onReport, onFailure, isCentral, time);
+        timeout,
+        maxCalls,
+        value,
+        secrets,
+        listSecrets,
+        onReport,
+        onFailure,
+        isCentral,
+        auditSize,
+        time);
   }
 
   public Options withSecrets(Function<String, Map<String, String>> value) {
     return new Options(
-        timeout, maxCalls, spread, value, listSecrets, onReport, onFailure, isCentral, time);
+        timeout,
+        maxCalls,
+        spread,
+        value,
+        listSecrets,
+        onReport,
+        onFailure,
+        isCentral,
+        auditSize,
+        time);
   }
 
   public Options withListSecrets(Supplier<Map<String, String>> value) {
     return new Options(
-        timeout, maxCalls, spread, secrets, value, onReport, onFailure, isCentral, time);
+        timeout, maxCalls, spread, secrets, value, onReport, onFailure, isCentral, auditSize, time);
   }
 
   public Options withOnReport(BiConsumer<String, VolumeHealthReport> value) {
     return new Options(
-        timeout, maxCalls, spread, secrets, listSecrets, value, onFailure, isCentral, time);
+        timeout,
+        maxCalls,
+        spread,
+        secrets,
+        listSecrets,
+        value,
+        onFailure,
+        isCentral,
+        auditSize,
+        time);
   }
 
   public Options withOnFailure(Consumer<String> value) {
     return new Options(
-        timeout, maxCalls, spread, secrets, listSecrets, onReport, value, isCentral, time);
+        timeout,
+        maxCalls,
+        spread,
+        secrets,
+        listSecrets,
+        onReport,
+        value,
+        isCentral,
+        auditSize,
+        time);
   }
 
   public Options withCentral(boolean value) {
     return new Options(
-        timeout, maxCalls, spread, secrets, listSecrets, onReport, onFailure, value, time);
+        timeout,
+        maxCalls,
+        spread,
+        secrets,
+        listSecrets,
+        onReport,
+        onFailure,
+        value,
+        auditSize,
+        time);
+  }
+
+  public Options withAuditSize(int value) {
+    return new Options(
+        timeout,
+        maxCalls,
+        spread,
+        secrets,
+        listSecrets,
+        onReport,
+        onFailure,
+        isCentral,
+        value,
+        time);
   }
 }

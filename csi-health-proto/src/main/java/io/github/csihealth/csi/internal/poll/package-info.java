@@ -6,9 +6,9 @@
  * {@code HealthPollerCallbacksTest}, {@code HealthPollerProblemTest}, {@code
  * HealthPollerSecretsTest}, {@code ListFallbackTest}, {@code PollerOutageTest}, {@code
  * PollerDeadlinesTest}, {@code MissingVolumesTest}, {@code MissingLegacyVolumesTest}, {@code
- * AuditTest}, {@code OutageTimingTest}, {@code PollerSimulationTest}, {@code
- * NodeCallsPerVolumeTest} and {@code NodeHealthPollerSecretsTest}. {@code NodeHealthPollerTest} is
- * in the package {@code callers} of csi-health-testkit.
+ * AuditTest}, {@code CautiousAuditTest}, {@code OutageTimingTest}, {@code PollerSimulationTest},
+ * {@code NodeCallsPerVolumeTest} and {@code NodeHealthPollerSecretsTest}. {@code
+ * NodeHealthPollerTest} is in the package {@code callers} of csi-health-testkit.
  */
 @NullMarked
 package io.github.csihealth.csi.internal.poll;

@@ -2,6 +2,7 @@ package io.github.csihealth.runtime.internal.monitor;
 
 import com.google.common.base.CaseFormat;
 import com.google.common.base.Stopwatch;
+import io.github.csihealth.csi.HealthPoller;
 import io.github.csihealth.runtime.internal.supervision.Durations;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -48,7 +49,7 @@ record CallMetrics(MetricStore metrics, Runnable onEnd) implements ClientInterce
               public void onClose(Status status, Metadata trailers) {
                 try {
                   onEnd.run();
-                  count(method, status, Durations.elapsed(time));
+                  count(method, options, status, Durations.elapsed(time));
                 } finally {
                   super.onClose(status, trailers);
                 }
@@ -59,10 +60,13 @@ record CallMetrics(MetricStore metrics, Runnable onEnd) implements ClientInterce
     };
   }
 
-  private void count(MethodDescriptor<?, ?> method, Status status, Duration time) {
+  private void count(
+      MethodDescriptor<?, ?> method, CallOptions options, Status status, Duration time) {
     metrics.recordGrpcCall("/" + method.getFullMethodName(), nameInGo(status.getCode()), time);
     String name = method.getBareMethodName();
-    if (name != null && HEALTH_CALLS.contains(name)) {
+    // An audit's calls fail for the volumes of other nodes, or without secrets. That is no fault of
+    // the driver, and each volume that it leaves unchecked is counted as such.
+    if (name != null && HEALTH_CALLS.contains(name) && !HealthPoller.isAuditCall(options)) {
       metrics.recordHealthCall(name, status.isOk(), time);
     }
   }

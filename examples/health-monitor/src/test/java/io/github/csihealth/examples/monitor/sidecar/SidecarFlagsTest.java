@@ -162,9 +162,18 @@ class SidecarFlagsTest {
   }
 
   @Test
-  void onlyACentralControllerIsCalledForAVolumeThatItNeverListed() throws IOException {
+  void aVolumeThatTheAuditDoesNotFindIsLoggedButGetsNoCondition() throws IOException {
     server.boundClaim("shop", "data", driver.name(), "on-another-node");
     start("--list-volumes-interval=20ms");
+    eventually("three calls", () -> driver.calls(CsiMethods.GET_VOLUME_HEALTH) >= 3);
+    assertThat(sidecar.stop().err()).containsPattern("on-another-node.*--central-controller");
+    assertThat(server.requestCount("patch", CLAIMS, "*")).isZero();
+  }
+
+  @Test
+  void theAuditCanBeTurnedOff() throws IOException {
+    server.boundClaim("shop", "data", driver.name(), "on-another-node");
+    start("--audit-size=0", "--list-volumes-interval=20ms");
     awaitPolls();
     assertThat(driver.calls(CsiMethods.GET_VOLUME_HEALTH)).isZero();
   }
