@@ -46,12 +46,15 @@ public sealed interface Health<C extends HealthCondition<C>>
    * Returns the conditions that {@code next} adds, removes and changes, compared with this health.
    * Transition times are ignored.
    *
-   * <p>Only {@link #conditions} are compared, so a diff with an unknown report lists as removed the
-   * conditions that a failed check could not confirm. To detect a recovery, compare with the status
-   * that {@code HealthReconciler.reconcile} returns for the report.
+   * <p>If {@code next} is an {@linkplain HealthReport#isUnknown unknown report}, even in part, it
+   * removes nothing, because a failed check does not show that a fault has ended.
    */
   default HealthDiff<C> diff(Health<C> next) {
     requireNonNull(next, "next");
-    return HealthDiff.between(conditions(), next.conditions());
+    List<C> after = next.conditions();
+    if (next instanceof HealthReport<C> report && report.isUnknown()) {
+      after = SortedConditions.union(after, conditions());
+    }
+    return HealthDiff.between(conditions(), after);
   }
 }

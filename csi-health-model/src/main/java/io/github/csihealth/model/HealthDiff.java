@@ -21,12 +21,10 @@ import java.util.Optional;
  * System.out.println(diff.removed()); // [Degraded/Slow]
  * }</pre>
  *
- * <p>A removed condition is no recovery if the later health is an {@linkplain
- * HealthReport#isUnknown unknown report}; see {@link Health#diff}.
- *
  * @param <C> the type of the conditions
  * @param added the conditions that only the later health has
- * @param removed the conditions that only the earlier health has
+ * @param removed the conditions that only the earlier health has; none if the later health is an
+ *     {@linkplain HealthReport#isUnknown unknown report}
  * @param changed the conditions that both have with different messages, each with the later message
  */
 public record HealthDiff<C extends HealthCondition<C>>(

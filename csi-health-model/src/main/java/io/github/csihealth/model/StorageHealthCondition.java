@@ -13,7 +13,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
@@ -53,7 +52,9 @@ import org.jspecify.annotations.Nullable;
  *     if no time is stored
  * @param statusText the name of the status in the Kubernetes API, which is kept even if this
  *     version of the library does not recognize it. For any status but {@code UNKNOWN}, it is
- *     always the standard name of that status
+ *     always the standard name of that status. {@code UNKNOWN} with its standard name stands for a
+ *     failed check, and with any other text for an unrecognized status; see {@link
+ *     StorageHealthReport#of(List)}
  */
 @Alpha("Kubernetes v1.37 stores it only behind the alpha feature gate CSIVolumeHealth")
 public record StorageHealthCondition(
@@ -227,27 +228,6 @@ public record StorageHealthCondition(
   public int compareTo(StorageHealthCondition other) {
     requireNonNull(other, "other");
     return BY_KEY.compare(this, other);
-  }
-
-  /**
-   * Compares all components except the {@link #statusText}, so all unrecognized statuses count as
-   * the same status, {@code UNKNOWN}. Two conditions that differ only in an unrecognized status are
-   * therefore equal, although {@link #compareTo} distinguishes them.
-   */
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof StorageHealthCondition that
-        && status == that.status
-        && reason.equals(that.reason)
-        && message.equals(that.message)
-        && accessMode == that.accessMode
-        && volumeMode == that.volumeMode
-        && Objects.equals(lastTransitionTime, that.lastTransitionTime);
-  }
-
-  @Override
-  public int hashCode() {
-    return Objects.hash(status, reason, message, accessMode, volumeMode, lastTransitionTime);
   }
 
   /**

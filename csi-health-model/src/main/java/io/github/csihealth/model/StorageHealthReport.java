@@ -57,15 +57,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
     super(conditions, unknown, problems);
   }
 
-  /**
-   * Returns a report of these conditions, which may be in any order. Without conditions, it is
-   * healthy. If all have an unknown status or mode, it is {@linkplain #isUnknown unknown}. If only
-   * some have, the unknown conditions are ignored.
-   *
-   * <p><b>A report of a fault and an unknown condition therefore clears all other stored
-   * faults.</b> If one check has failed and another has found a fault, use {@link #combine}
-   * instead, which keeps them: {@code combine(List.of(of(fault), UNKNOWN))}.
-   */
+  /** Returns a report of these conditions, by the rules of {@link #of(List)}. */
   public static StorageHealthReport of(StorageHealthCondition... conditions) {
     requireNonNull(conditions, "conditions");
     return of(List.of(conditions));
@@ -73,12 +65,16 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
 
   /**
    * Returns a report of these conditions, which may be in any order. For an empty list, it is
-   * healthy. If all have an unknown status or mode, it is {@linkplain #isUnknown unknown}. If only
-   * some have, the unknown conditions are ignored.
+   * healthy. If all have an unknown status or mode, it is {@linkplain #isUnknown unknown}.
    *
-   * <p><b>A report of a fault and an unknown condition therefore clears all other stored
-   * faults.</b> If one check has failed and another has found a fault, use {@link #combine}
-   * instead, which keeps them: {@code combine(List.of(of(fault), UNKNOWN))}.
+   * <p>Beside a fault, the effect of an unknown condition depends on its {@link
+   * StorageHealthCondition#statusText statusText}:
+   *
+   * <ul>
+   *   <li>With the status {@code UNKNOWN} and no text of its own, it stands for a failed check. The
+   *       report is then partly unknown: it adds its faults to the stored ones, and clears none.
+   *   <li>An unrecognized status or mode is ignored, so the report replaces the stored faults.
+   * </ul>
    */
   public static StorageHealthReport of(List<StorageHealthCondition> conditions) {
     requireNonNull(conditions, "conditions");
@@ -113,7 +109,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
     }
     StorageHealthReport known = of(SortedConditions.union(conditions(), earlier.conditions()));
     StorageHealthReport unknown = of(unknownConditions());
-    return combine(List.of(known, unknown)); // Unlike of(), this keeps the unknown conditions.
+    return combine(List.of(known, unknown)); // Unlike of(), this keeps unrecognized statuses.
   }
 
   /**

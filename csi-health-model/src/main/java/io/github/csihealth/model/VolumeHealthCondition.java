@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.common.base.Strings;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,9 @@ import org.jspecify.annotations.Nullable;
  * @param message human-readable details. Null becomes empty, so you can pass an exception's message
  * @param statusText the name of the status in the Kubernetes API, which is kept even if this
  *     version of the library does not recognize it. For any status but {@code UNKNOWN}, it is
- *     always the standard name of that status
+ *     always the standard name of that status. {@code UNKNOWN} with its standard name stands for a
+ *     failed check, and with any other text for an unrecognized status; see {@link
+ *     VolumeHealthReport#of(List)}
  */
 @Alpha("Kubernetes v1.37 stores it only behind the alpha feature gate CSIVolumeHealth")
 public record VolumeHealthCondition(
@@ -103,24 +106,6 @@ public record VolumeHealthCondition(
     }
     int byReason = reason.compareTo(other.reason);
     return byReason != 0 ? byReason : statusText.compareTo(other.statusText);
-  }
-
-  /**
-   * Compares all components except the {@link #statusText}, so all unrecognized statuses count as
-   * the same status, {@code UNKNOWN}. Two conditions that differ only in an unrecognized status are
-   * therefore equal, although {@link #compareTo} distinguishes them.
-   */
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof VolumeHealthCondition that
-        && status == that.status
-        && reason.equals(that.reason)
-        && message.equals(that.message);
-  }
-
-  @Override
-  public int hashCode() {
-    return 31 * (31 * status.hashCode() + reason.hashCode()) + message.hashCode();
   }
 
   /** Returns a text such as {@code Degraded/ReplicaDown: 1 of 3 replicas is down}. */

@@ -76,7 +76,7 @@ class HealthAnnotationTest {
             "metadata.annotations.csihealth.github.io/health.healthConditions[0].status:"
                 + " unknown value \"Odd\"");
     assertThat(claim.health().conditions())
-        .containsExactly(new VolumeHealthCondition(UNKNOWN, "", ""));
+        .containsExactly(new VolumeHealthCondition(UNKNOWN, "", "", /* statusText= */ "Odd"));
   }
 
   @Test

@@ -55,15 +55,15 @@ class HealthConditionTest {
   }
 
   @Test
-  void unrecognizedStatusesAreEqualButHaveDifferentKeys() {
+  void differentUnrecognizedStatusesDifferAndHaveDifferentKeys() {
     assertThat(volume(UNKNOWN, "Frozen"))
-        .isEqualTo(volume(UNKNOWN, "Molten"))
-        .hasSameHashCodeAs(volume(UNKNOWN, "Molten"))
+        .isNotEqualTo(volume(UNKNOWN, "Molten"))
+        .isNotEqualTo(volume(UNKNOWN, ""))
         .isLessThan(volume(UNKNOWN, "Molten"));
     var unknown = StorageHealthStatusType.UNKNOWN;
     assertThat(storage(unknown, "Frozen"))
-        .isEqualTo(storage(unknown, "Molten"))
-        .hasSameHashCodeAs(storage(unknown, "Molten"))
+        .isNotEqualTo(storage(unknown, "Molten"))
+        .isNotEqualTo(storage(unknown, ""))
         .isLessThan(storage(unknown, "Molten"));
   }
 

@@ -34,6 +34,26 @@ class HealthDiffTest {
   }
 
   @Test
+  void anUnknownReportRemovesNothing() {
+    var stored = VolumeHealthStatus.ABSENT.with(SLOW);
+    assertThat(stored.diff(VolumeHealthReport.UNKNOWN).isEmpty()).isTrue();
+
+    var busy = new StorageHealthCondition(STORAGE_DEGRADED, "Busy", "");
+    assertThat(new StorageHealthStatus(List.of(busy)).diff(StorageHealthReport.UNKNOWN).isEmpty())
+        .isTrue();
+  }
+
+  @Test
+  void aPartlyUnknownReportOnlyAddsAndChanges() {
+    var full = new VolumeHealthCondition(DEGRADED, "Full", "");
+    var offline = new VolumeHealthCondition(INACCESSIBLE, "Offline", "");
+    var slower = SLOW.with("Slow", "2");
+    var partial = VolumeHealthReport.of(offline, slower).plus(VolumeHealthReport.UNKNOWN);
+    assertThat(VolumeHealthReport.of(full, SLOW).diff(partial))
+        .isEqualTo(new HealthDiff<>(List.of(offline), List.of(), List.of(slower)));
+  }
+
+  @Test
   void timesAreNotCompared() {
     var busy = new StorageHealthCondition(STORAGE_DEGRADED, "Busy", "");
     var stored = new StorageHealthStatus(List.of(busy.since(Instant.EPOCH)));

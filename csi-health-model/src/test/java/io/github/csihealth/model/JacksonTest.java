@@ -99,6 +99,27 @@ class JacksonTest {
     assertBothRead(JACKSON_2.writeValueAsString(report), report);
   }
 
+  @Test
+  void aReportKeepsAFailedCheckBesideAFault() throws Exception {
+    var volume = VolumeHealthReport.of(SLOW, new VolumeHealthCondition(UNKNOWN, "Timeout", ""));
+    var storage =
+        StorageHealthReport.of(
+            BUSY, new StorageHealthCondition(StorageHealthStatusType.UNKNOWN, "Timeout", ""));
+
+    for (HealthReport<?> report : List.of(volume, storage)) {
+      assertThat(report.isUnknown()).isTrue();
+      assertBothRead(JACKSON_2.writeValueAsString(report), report);
+    }
+  }
+
+  @Test
+  void aFailedCheckThatWasReadBackStillCountsInASum() throws Exception {
+    String json = JACKSON_2.writeValueAsString(VolumeHealthReport.UNKNOWN);
+    var failed = JACKSON_2.readValue(json, VolumeHealthReport.class);
+
+    assertThat(VolumeHealthReport.of(SLOW).plus(failed).isUnknown()).isTrue();
+  }
+
   @Property
   void everyStatusRoundTrips(@ForAll("statuses") Health<?> status) throws Exception {
     assertThat(JACKSON_2.readValue(JACKSON_2.writeValueAsString(status), status.getClass()))

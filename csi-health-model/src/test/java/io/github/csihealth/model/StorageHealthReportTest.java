@@ -119,4 +119,18 @@ class StorageHealthReportTest {
   private static StorageHealthCondition condition(AccessMode accessMode, VolumeMode volumeMode) {
     return new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "", accessMode, volumeMode, null);
   }
+
+  @Test
+  void aFailedCheckBesideAFaultIsKeptButAnUnrecognizedStatusIsNot() {
+    var slow = SLOW.conditions().getFirst();
+    var failed = new StorageHealthCondition(StorageHealthStatusType.UNKNOWN, "Timeout", "");
+    var novel =
+        new StorageHealthCondition(
+            StorageHealthStatusType.UNKNOWN, "Timeout", "", null, null, null, "Frozen");
+
+    var report = StorageHealthReport.of(novel, slow, failed);
+    assertThat(report.conditions()).containsExactly(slow);
+    assertThat(report.unknownConditions()).containsExactly(failed);
+    assertThat(StorageHealthReport.of(novel, slow).isUnknown()).isFalse();
+  }
 }

@@ -28,6 +28,7 @@ import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.model.VolumeMode;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -88,31 +89,29 @@ public final class HealthMapping {
           ? VolumeHealthReport.UNKNOWN
           : VolumeHealthReport.HEALTHY;
     }
+    List<VolumeHealthEntry> entries = health.getHealthStatusesList();
+    boolean hasFault = entries.stream().anyMatch(HealthMapping::isFault);
+    boolean isPartlyUnknown = hasFault && entries.contains(CHECK_FAILED);
     var conditions =
-        health.getHealthStatusesList().stream()
-            .map(HealthMapping::toVolumeHealthCondition)
+        entries.stream()
+            .filter(entry -> !(isPartlyUnknown && Markers.isMarker(entry)))
+            .map(entry -> toVolumeHealthCondition(entry, hasFault))
             .toList();
-    VolumeHealthReport report = VolumeHealthReport.of(conditions);
-    // Beside known conditions, of() drops the unknown ones, including the marker of a failed check.
-    boolean hasFaultsAndFailedCheck =
-        !report.isUnknown() && health.getHealthStatusesList().contains(CHECK_FAILED);
-    if (hasFaultsAndFailedCheck) {
-      var found =
-          health.getHealthStatusesList().stream()
-              .filter(entry -> !Markers.isMarker(entry))
-              .map(HealthMapping::toVolumeHealthCondition)
-              .toList();
-      return intern(PartialReports.ofVolume(found));
-    }
-    return intern(report);
+    return intern(
+        isPartlyUnknown ? PartialReports.ofVolume(conditions) : VolumeHealthReport.of(conditions));
   }
 
-  private static VolumeHealthCondition toVolumeHealthCondition(VolumeHealthEntry entry) {
+  private static boolean isFault(VolumeHealthEntry entry) {
+    return EntryFields.statusOf(entry) != VolumeHealthStatusType.UNKNOWN;
+  }
+
+  private static VolumeHealthCondition toVolumeHealthCondition(
+      VolumeHealthEntry entry, boolean isBesideFault) {
     return new VolumeHealthCondition(
         EntryFields.statusOf(entry),
         entry.getReason(),
         entry.getMessage(),
-        statusText(entry.getStatusValue()));
+        statusText(entry.getStatusValue(), isBesideFault));
   }
 
   /** Returns an equal report from {@link #RECENT}, or else caches this report and returns it. */
@@ -131,26 +130,25 @@ public final class HealthMapping {
    * as seen from that node.
    */
   public static StorageHealthReport toReport(NodeGetStorageHealthResponse response) {
+    List<StorageBackendHealth> entries = response.getBackendHealthList();
+    boolean hasFault = entries.stream().anyMatch(HealthMapping::isFault);
+    boolean isPartlyUnknown = hasFault && entries.contains(STORAGE_CHECK_FAILED);
     var conditions =
-        response.getBackendHealthList().stream()
-            .map(HealthMapping::toStorageHealthCondition)
+        entries.stream()
+            .filter(entry -> !(isPartlyUnknown && Markers.isMarker(entry)))
+            .map(entry -> toStorageHealthCondition(entry, hasFault))
             .toList();
-    StorageHealthReport report = StorageHealthReport.of(conditions);
-    // Beside known conditions, of() drops the unknown ones, including the marker of a failed check.
-    boolean hasFaultsAndFailedCheck =
-        !report.isUnknown() && response.getBackendHealthList().contains(STORAGE_CHECK_FAILED);
-    if (hasFaultsAndFailedCheck) {
-      var found =
-          response.getBackendHealthList().stream()
-              .filter(entry -> !Markers.isMarker(entry))
-              .map(HealthMapping::toStorageHealthCondition)
-              .toList();
-      return PartialReports.ofStorage(found);
-    }
-    return report;
+    return isPartlyUnknown
+        ? PartialReports.ofStorage(conditions)
+        : StorageHealthReport.of(conditions);
   }
 
-  private static StorageHealthCondition toStorageHealthCondition(StorageBackendHealth backend) {
+  private static boolean isFault(StorageBackendHealth backend) {
+    return toStorageHealthCondition(backend, /* isBesideFault= */ false).isKnown();
+  }
+
+  private static StorageHealthCondition toStorageHealthCondition(
+      StorageBackendHealth backend, boolean isBesideFault) {
     var status =
         switch (backend.getStatusValue()) {
           case StorageHealthErrorType.STORAGE_UNREACHABLE_VALUE ->
@@ -168,15 +166,16 @@ public final class HealthMapping {
         accessMode(affected),
         volumeMode(affected),
         /* lastTransitionTime= */ null,
-        statusText(backend.getStatusValue()));
+        statusText(backend.getStatusValue(), isBesideFault));
   }
 
   /**
    * Returns the {@code statusText} that a condition keeps if its status is unrecognized. It is
-   * empty for 0, which has no meaning in CSI.
+   * empty for 0, which has no meaning in CSI, and so reads as a failed check. Beside a fault, CSI
+   * wants such an entry ignored, so there it keeps its number like any unrecognized status.
    */
-  private static String statusText(int number) {
-    return number == 0 ? "" : Integer.toString(number);
+  private static String statusText(int number, boolean isBesideFault) {
+    return number == 0 && !isBesideFault ? "" : Integer.toString(number);
   }
 
   private static @Nullable AccessMode accessMode(@Nullable VolumeCapability affected) {

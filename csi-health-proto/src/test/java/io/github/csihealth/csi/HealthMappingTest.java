@@ -57,6 +57,45 @@ class HealthMappingTest {
         .isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    // status, reason, is unknown
+    "0, NewThing, false",
+    "4, NewThing, false",
+    "4, HealthUnknown, false",
+    "0, HealthUnknown, true"
+  })
+  void besideAFaultOnlyTheMarkerOfAFailedCheckCounts(int status, String reason, boolean isUnknown) {
+    VolumeHealthReport volume =
+        HealthMapping.toReport(
+            health("v1", entry(status, reason, ""), entry(DEGRADED_VALUE, "Slow", "")));
+    StorageHealthReport storage =
+        HealthMapping.toReport(
+            NodeGetStorageHealthResponse.newBuilder()
+                .addBackendHealth(
+                    StorageBackendHealth.newBuilder().setStatusValue(status).setReason(reason))
+                .addBackendHealth(
+                    StorageBackendHealth.newBuilder()
+                        .setStatusValue(STORAGE_DEGRADED_VALUE)
+                        .setReason("Slow"))
+                .build());
+
+    assertThat(volume.conditions()).hasSize(1);
+    assertThat(volume.isUnknown()).isEqualTo(isUnknown);
+    assertThat(storage.conditions()).hasSize(1);
+    assertThat(storage.isUnknown()).isEqualTo(isUnknown);
+  }
+
+  /** A list can have a volume twice. An entry with only status 0 does not show what has ended. */
+  @ParameterizedTest
+  @CsvSource({"0, true", "4, false"})
+  void aMessageWithOnlyStatusZeroIsAFailedCheckInASum(int status, boolean isUnknown) {
+    var odd = HealthMapping.toReport(health("v1", entry(status, "NewThing", "")));
+    var slow = HealthMapping.toReport(health("v1", entry(DEGRADED_VALUE, "Slow", "")));
+
+    assertThat(odd.plus(slow).isUnknown()).isEqualTo(isUnknown);
+  }
+
   @Test
   void theStatusAfterTheTwoOfStorageIsUnknown() {
     int onlyDefinedForVolumes = 3;

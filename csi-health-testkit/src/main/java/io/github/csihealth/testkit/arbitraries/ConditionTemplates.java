@@ -78,7 +78,14 @@ record ConditionTemplates<C extends HealthCondition<C>>(
         List.of(
             storageWithStatusText("Melted"),
             storageWithStatusText("0"),
-            template(StorageHealthStatusType.UNKNOWN, AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK),
+            new StorageHealthCondition(
+                StorageHealthStatusType.UNKNOWN,
+                /* reason= */ "",
+                /* message= */ "",
+                AccessMode.READ_WRITE_MANY,
+                VolumeMode.BLOCK,
+                /* lastTransitionTime= */ null,
+                /* statusText= */ "99"),
             // A recognized status with an unrecognized mode is unknown too.
             template(
                 StorageHealthStatusType.STORAGE_DEGRADED, AccessMode.UNKNOWN, VolumeMode.BLOCK),

@@ -234,7 +234,12 @@ final class TestClaim {
   }
 
   private String describeDifference(VolumeHealthStatus stored) {
-    String report = Ascii.truncate(served.toString(), MAX_REPORT_LENGTH, "...");
+    // An unrecognized status has a made-up text, so print it as Unknown.
+    List<VolumeHealthCondition> printed =
+        served.stream()
+            .map(each -> new VolumeHealthCondition(each.status(), each.reason(), each.message()))
+            .toList();
+    String report = Ascii.truncate(printed.toString(), MAX_REPORT_LENGTH, "...");
     return "PVC %s/%s stores %s, but its volume has %s"
         .formatted(objects.namespace(), name(), stored.conditions(), report);
   }

@@ -66,7 +66,7 @@ class ShrinkingTest {
   boolean aPartlyUnknownReportHasAllStoredFaults(@ForAll @WithFailedChecks VolumeUpdate update) {
     return !update.hasFailedCheck()
         || update.report().conditions().isEmpty()
-        || update.stored().diff(update.report()).removed().isEmpty();
+        || update.report().diff(update.stored()).added().isEmpty();
   }
 
   @Example
