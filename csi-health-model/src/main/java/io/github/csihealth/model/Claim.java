@@ -30,10 +30,11 @@ import org.jspecify.annotations.Nullable;
  * @param volumeName the PersistentVolume in {@code spec.volumeName}; empty if there is none
  * @param isBound whether the PVC's phase is Bound
  * @param health the stored health, from the first {@link HealthPlace} that has any; {@link
- *     VolumeHealthStatus#ABSENT} if none has
+ *     VolumeHealthStatus#ABSENT} if none has. A PVC whose phase is Lost is never healthy: unless it
+ *     stores conditions, its health is {@code Unknown/ClaimLost}, which is stored in no place
  * @param problems the fields that could not be parsed, each with its JSON path
  * @param healthByPlace the health in each place that has any, in order of precedence. The first
- *     entry is {@code health}
+ *     entry is {@code health}, unless that is {@code Unknown/ClaimLost}
  * @param nodeHealth the health that each node that uses the volume reports, by node name. Only
  *     csi-addons stores this on PVCs; Kubernetes stores it on pods, see {@link Pod#volumeHealth}
  * @param annotations all annotations of the PVC
@@ -65,6 +66,14 @@ public record Claim(
    * because Velero can restore the status too.
    */
   private static final String RESTORE_LABEL = "velero.io/restore-name";
+
+  /** The health of a Lost PVC that stores no conditions. */
+  private static final VolumeHealthStatus LOST =
+      VolumeHealthStatus.ABSENT.with(
+          new VolumeHealthCondition(
+              VolumeHealthStatusType.UNKNOWN,
+              "ClaimLost",
+              "the PVC has lost its PersistentVolume"));
 
   /** Creates a PVC. To read a PVC from JSON, use {@link #parse}. */
   public Claim {
@@ -170,7 +179,14 @@ public record Claim(
     String name = metadata.text("name");
     String resourceVersion = metadata.text("resourceVersion");
     String volumeName = claim.object("spec").text("volumeName");
-    boolean isBound = status.text("phase").equals("Bound");
+    String phase = status.text("phase");
+    boolean isBound = phase.equals("Bound");
+    VolumeHealthStatus health =
+        Iterables.getFirst(healthByPlace.values(), VolumeHealthStatus.ABSENT);
+    if (phase.equals("Lost") && health.isHealthy()) {
+      // A monitor removes the health of a Lost PVC, and that must not look like a recovery.
+      health = LOST;
+    }
     Map<String, String> annotationTexts = annotations.textsByField();
     Instant healthNotBefore = mayBeCopied ? metadata.time("creationTimestamp") : null;
     String ownerPodUid = readOwnerPodUid(metadata);
@@ -181,7 +197,7 @@ public record Claim(
         resourceVersion,
         volumeName,
         isBound,
-        Iterables.getFirst(healthByPlace.values(), VolumeHealthStatus.ABSENT),
+        health,
         claim.problems(),
         healthByPlace,
         nodeHealth,
@@ -223,9 +239,7 @@ public record Claim(
     return "";
   }
 
-  /**
-   * Returns where {@link #health} is stored, or {@link HealthPlace#NONE} if the PVC has no health.
-   */
+  /** Returns the first place that stores health, or {@link HealthPlace#NONE} if none does. */
   public HealthPlace place() {
     return Iterables.getFirst(healthByPlace.keySet(), HealthPlace.NONE);
   }

@@ -107,4 +107,39 @@ class ClaimTest {
 
     assertThat(Claim.fromTree(tree(claim)).health().state()).isEqualTo(HealthState.UNKNOWN);
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        // phase | stored health | state | reasons | stored state
+        "Lost    | null | UNKNOWN      | [ClaimLost] | NOT_REPORTED",
+        "Lost    | {}   | UNKNOWN      | [ClaimLost] | NOT_REPORTED",
+        "Bound   | null | NOT_REPORTED | []          | NOT_REPORTED",
+        "Pending | null | NOT_REPORTED | []          | NOT_REPORTED",
+        "Lost | {'healthConditions': [{'status': 'Healthy'}]} | UNKNOWN | [ClaimLost] | REPORTED_HEALTHY",
+        "Lost | {'healthConditions': [{'status': 'DataLoss', 'reason': 'Gone'}]} | UNHEALTHY | [Gone] | UNHEALTHY"
+      })
+  void aLostPvcIsNeverHealthy(
+      String phase, String stored, HealthState state, String reasons, HealthState storedState) {
+    Claim claim =
+        Claim.fromTree(
+            tree("{'status': {'phase': '%s', 'healthStatus': %s}}".formatted(phase, stored)));
+
+    assertThat(claim.health().state()).isEqualTo(state);
+    assertThat(claim.health().conditions().stream().map(VolumeHealthCondition::reason).toList())
+        .hasToString(reasons);
+    assertThat(claim.healthIn(HealthPlace.STATUS).state()).isEqualTo(storedState);
+    assertThat(claim.problems()).isEmpty();
+  }
+
+  /** A writer that took this health for stored would try to remove it again and again. */
+  @Test
+  void theUnknownHealthOfALostPvcIsStoredNowhere() {
+    Claim claim = Claim.fromTree(tree("{'status': {'phase': 'Lost'}}"));
+
+    assertThat(claim.place()).isEqualTo(HealthPlace.NONE);
+    assertThat(claim.healthByPlace()).isEmpty();
+  }
 }
