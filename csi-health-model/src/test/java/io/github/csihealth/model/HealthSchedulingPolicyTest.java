@@ -1,7 +1,9 @@
 package io.github.csihealth.model;
 
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_UNREACHABLE;
+import static io.github.csihealth.model.TestJson.json;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -103,7 +105,9 @@ class HealthSchedulingPolicyTest {
     "'', '\"accessMode\": \"ReadWriteOnce\"', true",
     "'', '\"accessMode\": \"ReadWriteMany\"', false",
     "'', '\"accessMode\": \"ReadWriteOnce\", \"volumeMode\": \"Filesystem\"', false",
-    "'', '\"accessMode\": \"AModeOfTheFuture\"', false"
+    "'', '\"accessMode\": \"AModeOfTheFuture\"', true",
+    "'', '\"volumeMode\": \"AModeOfTheFuture\"', true",
+    "Filesystem, '\"volumeMode\": \"AModeOfTheFuture\"', false"
   })
   void ruleAndConditionMustBothIncludeTheVolume(
       String modeOfRule, String scopeOfCondition, boolean isAvoided) {
@@ -125,17 +129,26 @@ class HealthSchedulingPolicyTest {
         .isTrue();
   }
 
-  @Test
-  void aRuleThatCannotBeReadIsAProblemAndNeverMatches() {
-    var policy = policy("{\"status\": \"Unreachable\"}, {}");
-    assertThat(policy.problems())
-        .containsExactly(
-            "spec.healthSchedulingPolicy.rules[0].status: unknown value \"Unreachable\"");
-    assertThat(
-            policy.avoids(
-                node(condition("Unreachable") + "," + condition("StorageUnreachable")),
-                volume("ReadWriteOnce", "Filesystem")))
-        .isFalse();
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "{'status': 'Unreachable'}          | .status: unknown value",
+        "{'status': 'STORAGE_UNREACHABLE'}  | .status: unknown value",
+        "{'status': 'StorageHealthy'}       | .status: unknown value",
+        "{'state': 'StorageUnreachable'}    | .state: unknown field",
+        "'StorageUnreachable'               | : not an object",
+        "{}                                 | : never matches",
+        "null                               | : never matches",
+        "{'status': 'StorageHealthUnknown'} | : never matches",
+        "{'status': 'StorageDegraded', 'accessModes': ['Unknown']} | : never matches",
+        "{'status': 'StorageDegraded', 'volumeMode': 'Unknown'}    | : never matches"
+      })
+  void aRuleThatCannotMatchIsRejectedEvenBesideACorrectOne(String rule, String problem) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> policy(json("{'status': 'StorageDegraded'}, " + rule)))
+        .withMessageContaining("spec.healthSchedulingPolicy.rules[1]" + problem);
   }
 
   @ParameterizedTest
@@ -148,17 +161,11 @@ class HealthSchedulingPolicyTest {
         "\"accessMode\": [\"ReadWriteMany\"]                      | .accessMode: unknown field",
         "\"aFieldOfTheFuture\": null                             | .aFieldOfTheFuture: unknown field"
       })
-  void aRuleThatWasReadOnlyInPartNeverMatches(String part, String problem) {
-    var policy = policy("{\"status\": \"StorageUnreachable\", " + part + "}");
-    assertThat(policy.problems()).containsExactly("spec.healthSchedulingPolicy.rules[0]" + problem);
-    // Not even a volume that has the same unknown modes as the rule matches it.
-    for (String mode : new String[] {"Filesystem", "Tape"}) {
-      assertThat(
-              policy.avoids(
-                  node(condition("StorageUnreachable")),
-                  volume(List.of("ReadWriteOnce", "ReadWriteTwice"), mode)))
-          .isFalse();
-    }
+  void aRuleThatCanBeReadOnlyInPartIsRejected(String part, String problem) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> policy("{\"status\": \"StorageUnreachable\", " + part + "}"))
+        .withMessageStartingWith(
+            "invalid scheduling policy: spec.healthSchedulingPolicy.rules[0]%s. Pass ", problem);
   }
 
   @Test
@@ -185,21 +192,43 @@ class HealthSchedulingPolicyTest {
   }
 
   @Test
-  void aRuleWithoutAStatusIsUnknown() {
-    assertThat(policy("{}").rules())
-        .containsExactly(
-            new Rule(StorageHealthStatusType.UNKNOWN, Set.of(), /* volumeMode= */ null));
+  void anUnknownStatusMatchesNoUnknownStatus() {
+    var rule = new Rule(StorageHealthStatusType.UNKNOWN, Set.of(), /* volumeMode= */ null);
+    var policy = new HealthSchedulingPolicy("disk.example.com", List.of(rule), List.of());
+    assertThat(policy.avoids(node(condition("Melted")), volume("ReadWriteOnce", "Filesystem")))
+        .isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        // metadata | policy | problem
+        "{'name': 'd'} | {'rule': []}  | spec.healthSchedulingPolicy.rule: unknown field",
+        "{'name': 'd'} | {}            | spec.healthSchedulingPolicy.rules: missing",
+        "{'name': 'd'} | {'rules': {}} | spec.healthSchedulingPolicy.rules: not a list",
+        "{'name': 'd'} | []            | spec.healthSchedulingPolicy: not an object",
+        "{'nmae': 'd'} | {'rules': []} | metadata.name: missing",
+        "{'name': 5}   | {'rules': []} | metadata.name: not a string"
+      })
+  void aMisspelledPolicyIsRejected(String metadata, String policy, String problem) {
+    String driver =
+        json(
+            "{'metadata': %s, 'spec': {'healthSchedulingPolicy': %s}}".formatted(metadata, policy));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> HealthSchedulingPolicy.parse(driver))
+        .withMessageContaining(problem);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> HealthSchedulingPolicy.parseIfPresent(driver))
+        .withMessageContaining(problem);
   }
 
   @Test
-  void aMisspelledPolicyIsAProblem() {
-    var policy =
-        HealthSchedulingPolicy.parse(
-            "{\"spec\": {\"healthSchedulingPolicy\": {\"rule\": [{\"status\": \"StorageDegraded\"}]}}}");
-    assertThat(policy.problems())
-        .containsExactly("spec.healthSchedulingPolicy.rule: unknown field");
-    assertThat(HealthSchedulingPolicy.parse("{\"kind\": \"ConfigMap\"}").problems())
-        .containsExactly("not a CSIDriver, but a ConfigMap");
+  void anObjectOfAnotherKindIsRejected() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> HealthSchedulingPolicy.parseIfPresent("{\"kind\": \"ConfigMap\"}"))
+        .withMessageContaining("not a CSIDriver, but a ConfigMap");
   }
 
   private static final String YAML =
@@ -226,7 +255,7 @@ class HealthSchedulingPolicyTest {
       }
     }
     String windowsJson = byteOrderMark + "{\r\n  \"metadata\" : { }\r\n}";
-    assertThat(HealthSchedulingPolicy.parse(windowsJson).problems()).isEmpty();
+    assertThat(HealthSchedulingPolicy.parseIfPresent(windowsJson)).isEmpty();
   }
 
   @ParameterizedTest
@@ -266,7 +295,7 @@ class HealthSchedulingPolicyTest {
       Method parse =
           application
               .loadClass(HealthSchedulingPolicy.class.getName())
-              .getMethod("parse", String.class);
+              .getMethod("parseIfPresent", String.class);
       assertThat(parse.invoke(null, "{}")).isNotNull();
       assertThatThrownBy(() -> parse.invoke(null, YAML))
           .hasRootCauseInstanceOf(IllegalArgumentException.class)
@@ -275,13 +304,20 @@ class HealthSchedulingPolicyTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"null", "{}", "{'healthScheduling': {'rules': []}}"})
+  void onlyParseIfPresentAcceptsADriverWithoutAPolicy(String spec) {
+    String driver = json("{'metadata': {'name': 'disk.example.com'}, 'spec': %s}".formatted(spec));
+    assertThat(HealthSchedulingPolicy.parseIfPresent(driver)).isEmpty();
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> HealthSchedulingPolicy.parse(driver))
+        .withMessageContaining("spec.healthSchedulingPolicy: missing");
+  }
+
   @Test
-  void aDriverWithoutAPolicyAvoidsNoNode() {
-    var policy = HealthSchedulingPolicy.parse("{\"metadata\": {\"name\": \"disk.example.com\"}}");
-    assertThat(policy.rules()).isEmpty();
-    assertThat(
-            policy.avoids(
-                node(condition("StorageUnreachable")), volume("ReadWriteOnce", "Filesystem")))
+  void anEmptyListOfRulesAvoidsNoNode() {
+    CsiNode node = node(condition("StorageUnreachable"));
+    assertThat(policy(/* rules= */ "").avoids(node, volume("ReadWriteOnce", "Filesystem")))
         .isFalse();
   }
 
