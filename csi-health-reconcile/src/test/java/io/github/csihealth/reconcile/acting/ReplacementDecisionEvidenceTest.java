@@ -272,6 +272,18 @@ class ReplacementDecisionEvidenceTest {
     assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
   }
 
+  @Test
+  void aLostPvcHasNotFailedAndAFaultAfterItsRestoreIsNew() {
+    fixture.failVolumeForTenMinutes();
+    shop.set(CLAIMS, DATA, "/status", "{'phase': 'Lost', 'healthStatus': null}");
+    shop.pollAndPassMinutes(10);
+    fixture.pollAndExpect(Reason.NOT_FAILED);
+
+    shop.set(CLAIMS, DATA, "/status", "{'phase': 'Bound'}");
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    fixture.pollAndExpect(Reason.TOO_EARLY);
+  }
+
   /** One of the driver's checks fails, and the others find only this status. */
   @ParameterizedTest
   @CsvSource({"INACCESSIBLE, SAFE", "DEGRADED, STALE", "UNKNOWN, STALE"})

@@ -282,6 +282,18 @@ class StatusReportTest {
     assertThat(table("-o", "wide")).containsOnlyOnce(" web ");
   }
 
+  @Test
+  void aLostPvcIsAGapAndHasNoCondition() throws Exception {
+    server.patchStatus(
+        "persistentvolumeclaims",
+        "shop",
+        "orders",
+        "{\"status\": {\"phase\": \"Lost\", \"healthStatus\": null}}");
+    assertThat(status("-o", "json").out())
+        .containsOnlyOnce("Lost PVCs are not monitored")
+        .doesNotContain("ClaimLost");
+  }
+
   /** A volume's conditions share one lastTransitionTime. The table marks a lower bound with ">". */
   @Test
   void anAgeThatConditionsShareIsALowerBound() throws Exception {
