@@ -15,14 +15,24 @@ import org.jspecify.annotations.Nullable;
  * {@link #body} to {@link #path} in a PATCH request with the {@link #contentType}.
  *
  * <pre>{@code
- * Claim claim = Claim.parse(claimJson);
- * VolumeHealthStatus stored = claim.healthIn(HealthPlace.STATUS);
- * VolumeHealthStatus next =
- *     HealthReconciler.reconcile(stored, report, now, KubernetesVersion.V1_37);
- * if (!next.equals(stored)) {
+ * for (int attempt = 1; attempt <= 5; attempt++) {
+ *   Claim claim = Claim.parse(getClaimJson()); // With your Kubernetes client.
+ *   VolumeHealthStatus stored = claim.healthIn(HealthPlace.STATUS);
+ *   VolumeHealthStatus next =
+ *       HealthReconciler.reconcile(stored, report, now, KubernetesVersion.V1_37);
+ *   if (next.equals(stored)) {
+ *     return;
+ *   }
  *   HealthPatch patch = HealthPatch.ofClaim(claim, next, KubernetesVersion.V1_37);
- *   sendPatch(patch.path(), patch.contentType(), patch.body()); // With your Kubernetes client.
+ *   int code = sendPatch(patch.path(), patch.contentType(), patch.body());
+ *   if (code == 200) {
+ *     return;
+ *   }
+ *   if (code != 409) { // After a conflict, get the PVC again.
+ *     throw new IllegalStateException("cannot patch the PVC: HTTP " + code);
+ *   }
  * }
+ * throw new IllegalStateException("the PVC keeps changing");
  * }</pre>
  *
  * <p>Use this class only if you store health entirely by yourself. It does not check that a
@@ -37,9 +47,10 @@ import org.jspecify.annotations.Nullable;
  * or {@code Unknown}: for that version, an explicitly healthy status clears the health too, and an
  * unknown condition causes an {@link IllegalArgumentException}.
  *
- * <p>A merge patch replaces a list as a whole. The patches for the status of pods and CSINodes
- * therefore repeat the other entries, and carry the {@code resourceVersion} as a precondition. On a
- * 409 Conflict, get the object again and build a new patch.
+ * <p>A merge patch replaces a list as a whole, so a patch from an outdated object could erase a
+ * newer fault. Each patch therefore carries the object's {@code resourceVersion} as a precondition.
+ * On a 409 Conflict, get the object again and build a new patch. The patches for pods and CSINodes
+ * repeat the entries of other volumes and drivers.
  *
  * @param path the path of the object's status subresource on the API server
  * @param body the JSON of the patch
@@ -61,11 +72,12 @@ public record HealthPatch(@EmptyIfMissing String path, @EmptyIfMissing String bo
   }
 
   /**
-   * Returns a patch that sets or clears the {@code status.healthStatus} of a PVC. It carries the
-   * PVC's UID, so the API server rejects it if the PVC was deleted and recreated.
+   * Returns a patch that sets or clears the {@code status.healthStatus} of a PVC. If the PVC has
+   * changed or was recreated, the API server responds with 409 Conflict; get it again and build a
+   * new patch.
    *
-   * @param claim the PVC as the API server returned it; without a UID, the patch has no
-   *     precondition
+   * @param claim the PVC as the API server returned it. Its UID and {@code resourceVersion} are the
+   *     patch's preconditions, unless they are empty
    * @param health the result of {@code HealthReconciler.reconcile} for the same version
    * @throws IllegalArgumentException if the version is v1.37 and a condition is unknown
    */
@@ -76,7 +88,10 @@ public record HealthPatch(@EmptyIfMissing String path, @EmptyIfMissing String bo
     requireNonNull(version, "version");
     checkStorable(health, version);
     var patch = JsonNodeFactory.instance.objectNode();
-    patch.putObject("metadata").put("uid", claim.uid());
+    ObjectNode metadata = patch.putObject("metadata").put("uid", claim.uid());
+    if (!claim.resourceVersion().isEmpty()) {
+      metadata.put("resourceVersion", claim.resourceVersion());
+    }
     JsonNode healthStatus = isStoredAsAbsent(health, version) ? patch.nullNode() : health.toTree();
     patch.putObject("status").set("healthStatus", healthStatus);
     return new HealthPatch(

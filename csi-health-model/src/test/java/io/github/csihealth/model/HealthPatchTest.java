@@ -59,7 +59,7 @@ class HealthPatchTest {
 
   @ParameterizedTest
   @EnumSource
-  void aPvcPatchHasTheUidAndTheHealth(KubernetesVersion version) {
+  void aPvcPatchHasThePreconditionsAndTheHealth(KubernetesVersion version) {
     assertThat(body(HealthPatch.ofClaim(CLAIM, SLOW, version)))
         .isEqualTo(claimPatch("{" + SLOW_FIELDS + "}"));
   }
@@ -69,6 +69,13 @@ class HealthPatchTest {
   void aStatusWithoutConditionsClearsThePvcHealth(KubernetesVersion version) {
     assertThat(body(HealthPatch.ofClaim(CLAIM, VolumeHealthStatus.ABSENT.since(TIME), version)))
         .isEqualTo(claimPatch("null"));
+  }
+
+  @Test
+  void aPvcWithoutAResourceVersionHasOnlyItsUidAsAPrecondition() {
+    Claim claim = Claim.fromTree(tree("{'metadata': {'uid': 'u1'}}"));
+    assertThat(body(HealthPatch.ofClaim(claim, SLOW, V1_37)).get("metadata"))
+        .isEqualTo(tree("{'uid': 'u1'}"));
   }
 
   @Test
@@ -279,7 +286,9 @@ class HealthPatchTest {
   }
 
   private static JsonNode claimPatch(String health) {
-    return tree("{'metadata': {'uid': 'u1'}, 'status': {'healthStatus': %s}}".formatted(health));
+    return tree(
+        "{'metadata': {'uid': 'u1', 'resourceVersion': '7'}, 'status': {'healthStatus': %s}}"
+            .formatted(health));
   }
 
   /** The patch of a pod or CSINode that writes this list, with its placeholders filled in. */

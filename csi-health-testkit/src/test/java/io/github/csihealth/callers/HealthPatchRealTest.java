@@ -56,18 +56,25 @@ class HealthPatchRealTest {
   void claimPatchesSetAndClearHealth() {
     String spec =
         "{'accessModes': ['ReadWriteOnce'], 'resources': {'requests': {'storage': '1Gi'}}}";
-    Claim claim = Claim.parse(create(Rest.CLAIMS, "data", spec));
+    Claim outdated = Claim.parse(create(Rest.CLAIMS, "data", spec));
     real.patch(Rest.CLAIMS + "/data/status", Rest.MERGE, "{\"status\": {\"phase\": \"Bound\"}}");
+    sendExpecting(409, HealthPatch.ofClaim(outdated, SLOW, version));
+    Claim claim = Claim.parse(real.get(Rest.CLAIMS + "/data").text());
     for (var health : List.of(SLOW, HEALTHY, SLOW, VolumeHealthStatus.ABSENT)) {
       String stored = sendExpecting(200, HealthPatch.ofClaim(claim, health, version));
-      assertThat(Claim.parse(stored).health())
-          .isEqualTo(isCleared(health) ? VolumeHealthStatus.ABSENT : health);
+      claim = Claim.parse(stored);
+      assertThat(claim.health()).isEqualTo(isCleared(health) ? VolumeHealthStatus.ABSENT : health);
       assertThat(Rest.json(stored).at("/status/phase").asText()).isEqualTo("Bound");
     }
-    // A new PVC of the same name has another UID.
+    // A new PVC of the same name has another resourceVersion and another UID.
     real.delete(Rest.CLAIMS + "/data");
     create(Rest.CLAIMS, "data", spec);
-    assertThat(sendExpecting(422, HealthPatch.ofClaim(claim, SLOW, version)))
+    sendExpecting(409, HealthPatch.ofClaim(claim, SLOW, version));
+    Claim withOnlyUid =
+        Claim.parse(
+            "{\"metadata\": {\"namespace\": \"shop\", \"name\": \"data\", \"uid\": \"%s\"}}"
+                .formatted(claim.uid()));
+    assertThat(sendExpecting(422, HealthPatch.ofClaim(withOnlyUid, SLOW, version)))
         .contains("metadata.uid");
   }
 

@@ -112,8 +112,8 @@ class ModelGuideTest {
                 apiClient,
                 claim,
                 patch);
-            assertThat(Claim.parse(rest.get(Rest.CLAIMS + "/data").text()).health())
-                .isEqualTo(health);
+            claim = Claim.parse(rest.get(Rest.CLAIMS + "/data").text());
+            assertThat(claim.health()).isEqualTo(health);
           }
         }
       }
