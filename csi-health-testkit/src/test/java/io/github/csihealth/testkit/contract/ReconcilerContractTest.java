@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.contract;
 
 import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.HealthReconciler;
@@ -34,6 +35,23 @@ class ReconcilerContractTest {
     protected VolumeHealthStatus reconcile(
         VolumeHealthStatus stored, VolumeHealthReport report, Instant now) {
       return HealthReconciler.reconcile(stored, report, now, KubernetesVersion.V1_38);
+    }
+  }
+
+  /** A function may take a stored unrecognized status for Unknown, without moving the time. */
+  @Nested
+  class IgnoringUnrecognizedNames extends WithAllRules {
+    @Override
+    protected VolumeHealthStatus reconcile(
+        VolumeHealthStatus stored, VolumeHealthReport report, Instant now) {
+      var conditions =
+          stored.conditions().stream()
+              .map(each -> new VolumeHealthCondition(each.status(), each.reason(), each.message()))
+              .toList();
+      var renamed =
+          new VolumeHealthStatus(
+              conditions, stored.lastTransitionTime(), stored.isReportedHealthy());
+      return HealthReconciler.reconcile(renamed, report, now, KubernetesVersion.V1_38);
     }
   }
 }

@@ -36,8 +36,6 @@ class ConditionFieldsTest {
   private enum Role {
     /** It is another condition. */
     KEY,
-    /** It is another condition, but {@code equals} treats all unrecognized statuses alike. */
-    STATUS_TEXT,
     /** The same condition has changed. */
     DETAIL,
     /** The condition has not changed, and only {@code equals} sees the difference. */
@@ -55,7 +53,7 @@ class ConditionFieldsTest {
               "status",
               new Rule(Role.KEY, VolumeHealthStatusType.UNKNOWN, VolumeHealthStatusType.DEGRADED),
               "statusText",
-              new Rule(Role.STATUS_TEXT, "Degraded", "Frozen"),
+              new Rule(Role.KEY, "Degraded", "Frozen"),
               "reason",
               new Rule(Role.KEY, "Slow", "Full"),
               "message",
@@ -68,7 +66,7 @@ class ConditionFieldsTest {
                   StorageHealthStatusType.UNKNOWN,
                   StorageHealthStatusType.STORAGE_DEGRADED),
               "statusText",
-              new Rule(Role.STATUS_TEXT, "StorageDegraded", "Frozen"),
+              new Rule(Role.KEY, "StorageDegraded", "Frozen"),
               "reason",
               new Rule(Role.KEY, "Slow", "Full"),
               "message",
@@ -82,19 +80,15 @@ class ConditionFieldsTest {
 
   @ParameterizedTest
   @MethodSource("changesOfOneField")
-  <C extends HealthCondition<C>> void equalsSeesAllButTheStatusText(Role role, C before, C after) {
-    if (role == Role.STATUS_TEXT) {
-      assertThat(before).isEqualTo(after).hasSameHashCodeAs(after);
-    } else {
-      assertThat(before).isNotEqualTo(after).doesNotHaveSameHashCodeAs(after);
-    }
+  <C extends HealthCondition<C>> void equalsSeesEachField(Role role, C before, C after) {
+    assertThat(before).as(role.name()).isNotEqualTo(after).doesNotHaveSameHashCodeAs(after);
   }
 
   @ParameterizedTest
   @MethodSource("changesOfOneField")
   <C extends HealthCondition<C>> void compareToSeesTheKey(Role role, C before, C after) {
     switch (role) {
-      case KEY, STATUS_TEXT -> assertThat(before).isNotEqualByComparingTo(after);
+      case KEY -> assertThat(before).isNotEqualByComparingTo(after);
       case DETAIL, TIME -> assertThat(before).isEqualByComparingTo(after);
     }
   }
@@ -104,7 +98,7 @@ class ConditionFieldsTest {
   <C extends HealthCondition<C>> void aDiffSeesAllButTheTime(Role role, C before, C after) {
     HealthDiff<C> expected =
         switch (role) {
-          case KEY, STATUS_TEXT -> new HealthDiff<>(List.of(after), List.of(before), List.of());
+          case KEY -> new HealthDiff<>(List.of(after), List.of(before), List.of());
           case DETAIL -> new HealthDiff<>(List.of(), List.of(), List.of(after));
           case TIME -> new HealthDiff<C>(List.of(), List.of(), List.of());
         };
@@ -123,7 +117,7 @@ class ConditionFieldsTest {
       Role role, HealthCondition<?> before, HealthCondition<?> after) {
     HealthChange expected =
         switch (role) {
-          case KEY, STATUS_TEXT -> HealthChange.CONDITIONS;
+          case KEY -> HealthChange.CONDITIONS;
           case DETAIL -> HealthChange.MESSAGES;
           case TIME -> HealthChange.NONE;
         };

@@ -26,6 +26,9 @@ public interface HealthKind<C extends HealthCondition<C>> {
   /** Returns a condition whose status no Kubernetes version has defined yet. */
   C unrecognized();
 
+  /** Returns the condition with the name Unknown in place of that of an unrecognized status. */
+  C withoutStatusText(C condition);
+
   /** Returns the conditions of a status as a driver would report them, without times. */
   List<C> conditionsOf(Health<C> status);
 

@@ -61,10 +61,11 @@ import org.jspecify.annotations.Nullable;
  * Conditions are compared in three ways:
  *
  * <ul>
- *   <li>{@code equals} compares keys, messages and times, but treats all unrecognized statuses
- *       alike, whatever their names. {@link HealthKind#conditionsOf} removes the times for this.
- *   <li>{@link #sameKeys} and the natural order compare only keys, including those names.
- *   <li>{@link #keysIgnoringUnrecognizedNames} compares keys without those names.
+ *   <li>{@code equals} compares keys, messages and times. {@link HealthKind#conditionsOf} removes
+ *       the times for this.
+ *   <li>{@link #sameKeys} and the natural order compare only keys.
+ *   <li>{@link #withoutUnrecognizedNames} and {@link #keysIgnoringUnrecognizedNames} treat all
+ *       unrecognized statuses alike, whatever their names.
  * </ul>
  *
  * <p>"Healthy" occurs in three senses:
@@ -282,7 +283,7 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
     if (stored.state() == HealthState.UNHEALTHY) {
       require(
           UNKNOWN_REPORTS_KEEP_FAULTS,
-          kind.conditionsOf(next).equals(kind.conditionsOf(stored)),
+          withoutUnrecognizedNames(next).equals(withoutUnrecognizedNames(stored)),
           "the stored conditions must stay as they are");
     } else {
       checkUnknownReportWithoutStoredFault();
@@ -303,12 +304,9 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
 
   /** Requires that the result has these conditions, and no explicit {@code Healthy}. */
   private void requireOnlyConditions(List<C> expected, String expectation) {
-    // Unlike equals, sameKeys also detects a stored status that kept its unrecognized name.
-    boolean hasExpectedConditions =
-        kind.conditionsOf(next).equals(expected) && sameKeys(next.conditions(), expected);
     require(
         HEALTHY_AND_UNKNOWN_MATCH_A_VERSION,
-        !isReportedHealthy(next) && hasExpectedConditions,
+        !isReportedHealthy(next) && kind.conditionsOf(next).equals(expected),
         expectation);
   }
 
@@ -345,9 +343,6 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
   private void checkNoNeedlessWrite() {
     if (next.equals(stored) || !kind.conditionsOf(next).equals(kind.conditionsOf(stored))) {
       return;
-    }
-    if (!sameKeys(next.conditions(), stored.conditions())) {
-      return; // The name of an unrecognized status has changed, which equals ignores.
     }
     boolean mayBeRewritten = stored.isHealthy() || kind.lacksTime(stored);
     var repetition = new Reconciliation<>(kind, next, report, call.now().plus(Duration.ofHours(1)));
@@ -443,21 +438,21 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
     return time != null && !time.isBefore(earliest) && !time.isAfter(latest.plusSeconds(1));
   }
 
-  /**
-   * Whether two sorted lists have the same keys. Unlike {@code equals}, this distinguishes
-   * unrecognized statuses by their names.
-   */
+  /** Whether two sorted lists have the same keys. */
   private boolean sameKeys(List<C> one, List<C> other) {
     return Comparators.lexicographical(Comparator.<C>naturalOrder()).compare(one, other) == 0;
   }
 
-  /**
-   * Returns the conditions without their messages. The resulting sets are compared with {@code
-   * equals}, which treats all unrecognized statuses alike.
-   */
+  private List<C> withoutUnrecognizedNames(Health<C> status) {
+    return kind.conditionsOf(status).stream().map(kind::withoutStatusText).toList();
+  }
+
+  /** Returns the conditions without their messages and the names of unrecognized statuses. */
   private Set<C> keysIgnoringUnrecognizedNames(Health<C> status) {
     return Set.copyOf(
-        status.conditions().stream().map(each -> each.with(each.reason(), "")).toList());
+        withoutUnrecognizedNames(status).stream()
+            .map(each -> each.with(each.reason(), ""))
+            .toList());
   }
 
   private List<C> faults(Health<C> status) {

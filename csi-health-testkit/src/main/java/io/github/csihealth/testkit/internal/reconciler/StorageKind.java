@@ -115,6 +115,17 @@ public enum StorageKind implements HealthKind<StorageHealthCondition> {
   }
 
   @Override
+  public StorageHealthCondition withoutStatusText(StorageHealthCondition condition) {
+    return new StorageHealthCondition(
+        condition.status(),
+        condition.reason(),
+        condition.message(),
+        condition.accessMode(),
+        condition.volumeMode(),
+        condition.lastTransitionTime());
+  }
+
+  @Override
   public List<StorageHealthCondition> conditionsOf(Health<StorageHealthCondition> status) {
     return status.conditions().stream().map(condition -> condition.since(null)).toList();
   }

@@ -73,6 +73,11 @@ public enum VolumeKind implements HealthKind<VolumeHealthCondition> {
   }
 
   @Override
+  public VolumeHealthCondition withoutStatusText(VolumeHealthCondition condition) {
+    return new VolumeHealthCondition(condition.status(), condition.reason(), condition.message());
+  }
+
+  @Override
   public List<VolumeHealthCondition> conditionsOf(Health<VolumeHealthCondition> status) {
     return status.conditions();
   }
