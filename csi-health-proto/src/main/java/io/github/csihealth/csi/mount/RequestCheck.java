@@ -1,6 +1,5 @@
 package io.github.csihealth.csi.mount;
 
-import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static java.util.Objects.requireNonNull;
 
 import io.github.csihealth.csi.driver.HealthRequest;
@@ -50,17 +49,19 @@ final class RequestCheck {
     this.time = time;
   }
 
-  VolumeHealthReport check(HealthRequest request) {
+  /** Returns the health of the volume, or empty if there is nothing to check at either path. */
+  Optional<VolumeHealthReport> check(HealthRequest request) {
     try {
       Optional<VolumeHealthReport> published = checkPublished(request.volumePublishPath());
       if (published.isPresent()) {
-        return published.get();
+        return published;
       }
       String stagingPath = request.stagingTargetPath();
-      return stagingPath.isEmpty() ? HEALTHY : checkStaged(Path.of(stagingPath));
+      return stagingPath.isEmpty() ? Optional.empty() : checkStaged(Path.of(stagingPath));
     } catch (InvalidPathException e) {
-      return MountFault.CHECK_FAILED.report(
-          "invalid path; non-ASCII paths need a locale such as LANG=C.UTF-8");
+      return Optional.of(
+          MountFault.CHECK_FAILED.report(
+              "invalid path; non-ASCII paths need a locale such as LANG=C.UTF-8"));
     }
   }
 
@@ -112,18 +113,20 @@ final class RequestCheck {
     return Instant.ofEpochMilli(target.lastModified()).plus(PUBLISH_TIME).isAfter(time.now());
   }
 
-  private VolumeHealthReport checkStaged(Path stagingPath) {
+  /** Checks the paths that are in use at a staging path. Returns empty if there are none. */
+  private Optional<VolumeHealthReport> checkStaged(Path stagingPath) {
     try {
       Map<Path, Finding> findings =
           runner.checkAndRemember(findPathsInUse(stagingPath), TableAge.RECENT, access);
       // Drop the paths that went out of use during the check: an unstaged volume is not a fault.
       findings.keySet().retainAll(findPathsInUse(stagingPath));
       if (findings.isEmpty()) {
-        return HEALTHY;
+        return Optional.empty();
       }
-      return VolumeHealthReport.combine(findings.values().stream().map(Finding::report).toList());
+      return Optional.of(
+          VolumeHealthReport.combine(findings.values().stream().map(Finding::report).toList()));
     } catch (IOException e) {
-      return MountTableCache.reportFailure(e);
+      return Optional.of(MountTableCache.reportFailure(e));
     }
   }
 

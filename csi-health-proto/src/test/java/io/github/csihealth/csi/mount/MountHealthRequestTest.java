@@ -4,6 +4,8 @@ import static io.github.csihealth.csi.mount.ReportTexts.reasons;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.driver.HealthRequest;
+import io.github.csihealth.model.HealthState;
+import io.github.csihealth.model.VolumeHealthReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +49,7 @@ class MountHealthRequestTest {
     assertThat(checkRequest(/* publishPath= */ "", /* stagingPath= */ "")).isEqualTo("Healthy");
     assertThat(checkRequest(node.root.resolve("later").toString(), volume.toString()))
         .as("the publish path does not exist yet")
-        .isEqualTo("Healthy");
+        .isEqualTo("MountCheckFailed");
     assertThat(checkPublishedAt(volume)).as("awaits its mount").isEqualTo("MountCheckFailed");
     node.mount(VOLUME, "8:1 / @ rw - xfs /dev/sda1 rw");
     assertThat(checkPublishedAt(volume))
@@ -57,7 +59,21 @@ class MountHealthRequestTest {
     clock.advanceSeconds(1); // The cached mount table expires.
     assertThat(checkPublishedAt(volume)).isEqualTo("MountMissing");
     Files.delete(volume);
-    assertThat(checkPublishedAt(volume)).as("unpublished").isEqualTo("Healthy");
+    assertThat(checkPublishedAt(volume)).as("unpublished").isEqualTo("MountCheckFailed");
+  }
+
+  @Test
+  void aVolumeThatIsAtNeitherPathIsUnknown() {
+    var request = new HealthRequest("id", "/no/such/target", volume.toString(), Map.of());
+    VolumeHealthReport report = mounts.get(request).orElseThrow();
+    assertThat(report.state()).isEqualTo(HealthState.UNKNOWN);
+    assertThat(report.toString()).contains("not mounted at its publish or staging path");
+  }
+
+  @Test
+  void aVolumeThatIsOnlyStagedHasTheHealthOfItsStagingMount() throws IOException {
+    node.mount(VOLUME, "8:1 / @ rw - xfs /dev/sda1 rw");
+    assertThat(checkRequest("/no/such/target", volume.toString())).isEqualTo("Healthy");
   }
 
   @Test
@@ -85,7 +101,9 @@ class MountHealthRequestTest {
     assertThat(checkStagedAt(volume.getParent()))
         .as("one level above the mount")
         .isEqualTo("FilesystemReadOnly");
-    assertThat(checkStagedAt(node.root)).as("two levels above the mount").isEqualTo("Healthy");
+    assertThat(checkStagedAt(node.root))
+        .as("two levels above the mount")
+        .isEqualTo("MountCheckFailed");
     assertThat(checkRequest("/\0", "")).as("an invalid path").isEqualTo("MountCheckFailed");
   }
 
@@ -113,7 +131,7 @@ class MountHealthRequestTest {
   void theDevicesOfARawBlockVolumeAreFoundFromItsStagingPath(String stagingDir) throws IOException {
     Path staging = node.root.resolve("volumeDevices/" + stagingDir);
     Path device = node.write("volumeDevices/publish/pv/pod-1", "");
-    assertThat(checkStagedAt(staging)).as("being published").isEqualTo("Healthy");
+    assertThat(checkStagedAt(staging)).as("being published").isEqualTo("MountCheckFailed");
     node.write("volumeDevices/pv/dev/pod-1", "");
     assertThat(checkStagedAt(staging))
         .as("published, but no mount")

@@ -138,9 +138,16 @@ final class VolumeRules {
 
   private static void acceptsALongPath(Trial trial) throws Exception {
     RpcResult<?> result = callNodeWithPath(trial, "/" + "p".repeat(LONG_PATH_BYTES - 1));
-    // NOT_FOUND is valid too, because the volume is not published at that path.
-    if (result.codeOrInconclusive() != Status.Code.NOT_FOUND) {
-      result.expect(Status.Code.OK);
+    // The volume is not published at that path, so the driver may not find it there.
+    Status.Code code = result.codeOrInconclusive();
+    if (code == Status.Code.NOT_FOUND) {
+      return;
     }
+    // INTERNAL stands for unknown health. If a short path gets it too, the length is not the cause.
+    if (code == Status.Code.INTERNAL
+        && callNodeWithPath(trial, "/p").codeOrInconclusive() == code) {
+      return;
+    }
+    result.expect(Status.Code.OK);
   }
 }

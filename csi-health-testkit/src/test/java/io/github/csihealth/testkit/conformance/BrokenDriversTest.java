@@ -262,6 +262,16 @@ class BrokenDriversTest {
                 }),
             "NodeGetVolumeHealth needs no paths",
             "NodeGetVolumeHealth accepts a path of 128 bytes"));
+    drivers.add(
+        new Broken(
+            "a path of 128 bytes crashes the node",
+            Lie.about(
+                NODE_GET_VOLUME_HEALTH,
+                (request, good) ->
+                    request.getVolumePublishPath().length() == 128
+                        ? fail(Status.INTERNAL)
+                        : good.apply(request)),
+            "NodeGetVolumeHealth accepts a path of 128 bytes"));
   }
 
   // The pages of a list

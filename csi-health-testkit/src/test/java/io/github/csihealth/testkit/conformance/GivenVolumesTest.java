@@ -57,6 +57,20 @@ class GivenVolumesTest {
     }
   }
 
+  /** The mount checks respond like this. */
+  @Test
+  void theHealthMayBeUnknownAtAPathWhereTheVolumeIsNotPublished() {
+    driver.fake.fail(
+        NODE_GET_VOLUME_HEALTH,
+        DriverFault.status(Status.INTERNAL),
+        request -> request.getVolumePublishPath().startsWith("/"));
+
+    assertThat(conformance.run())
+        .filteredOn(result -> result.rule().endsWith("accepts a path of 128 bytes"))
+        .extracting(RuleResult::verdict)
+        .containsExactly(Verdict.PASS);
+  }
+
   @Test
   void aVolumeThatWasDeletedIsNotChecked() {
     VOLUMES.forEach(driver.fake::forget);
