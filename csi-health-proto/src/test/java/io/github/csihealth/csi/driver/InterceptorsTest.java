@@ -1,6 +1,8 @@
 package io.github.csihealth.csi.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGetVolumeRequest;
@@ -24,10 +26,8 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** The server interceptors of a driver also run for the RPCs that {@link HealthService} adds. */
-@Isolated("It captures a logger that other tests use.")
 @Timeout(600)
 class InterceptorsTest {
   private static final Context.Key<String> REQUEST_ID =
@@ -89,15 +89,22 @@ class InterceptorsTest {
   }
 
   @Test
-  void onlyAnInterceptorThatWouldBeSkippedIsLogged() {
-    try (var log = new DriverLog()) {
-      var unused = ServerInterceptors.intercept(health.addTo(controller), SETS_REQUEST_ID);
-      assertThat(log.lines).noneMatch(line -> line.contains("interceptors"));
+  void anInterceptorThatWouldBeSkippedIsRejected() {
+    var intercepted = ServerInterceptors.intercept(controller, SETS_REQUEST_ID);
 
-      // An interceptor that is applied before addTo does not run for the added RPCs.
-      unused = health.addTo(ServerInterceptors.intercept(controller, SETS_REQUEST_ID));
-      assertThat(log.lines)
-          .anyMatch(line -> line.contains("interceptors of csi.v1.Controller do not run"));
-    }
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> health.addTo(intercepted))
+        .withMessageStartingWith("the interceptors of csi.v1.Controller would not run")
+        .withMessageEndingWith("Apply them to its result, or to the server");
+  }
+
+  @Test
+  void aServiceThatIsWrappedWithoutAnInterceptorIsAccepted() {
+    assertThat(
+            List.of(
+                ServerInterceptors.intercept(controller, List.of()),
+                ServerInterceptors.useInputStreamMessages(controller),
+                health.volumeConditions().addTo(controller)))
+        .allSatisfy(wrapped -> assertThatNoException().isThrownBy(() -> health.addTo(wrapped)));
   }
 }
