@@ -369,7 +369,9 @@ public final class NodeHealthController extends HealthController {
    * <tr><td>{@link #reasonsOf reasonsOf}</td><td>No reasons are declared</td></tr>
    * <tr><td>{@link #storageEvents(boolean) storageEvents}</td><td>Disabled</td></tr>
    * <tr><td>{@link #terminatingPods(boolean) terminatingPods}</td><td>Disabled</td></tr>
-   * <tr><td>{@link #log(BiConsumer) log}</td><td>Nothing is logged</td></tr>
+   * <tr><td>{@link #log(BiConsumer) log}</td>
+   *     <td>The {@linkplain System#getLogger system logger} named after
+   *     {@link NodeHealthController}</td></tr>
    * </table>
    *
    * <p>{@link #annotations} and {@link #status} are mutually exclusive: the last call wins.
@@ -381,7 +383,8 @@ public final class NodeHealthController extends HealthController {
     private boolean storageEvents;
     private boolean terminatingPods;
     private KubernetesVersion version = KubernetesVersion.V1_37;
-    private BiConsumer<Level, Supplier<String>> log = (level, message) -> {};
+    private BiConsumer<Level, Supplier<String>> log =
+        System.getLogger(NodeHealthController.class.getName())::log;
 
     private Builder(String node) {
       checkArgument(!node.isBlank(), "the node name is empty; pass the spec.nodeName of your pods");
@@ -447,7 +450,8 @@ public final class NodeHealthController extends HealthController {
 
     /**
      * Sets the logger, for example {@code System.getLogger("health")::log}. It receives transitions
-     * at INFO, problems at WARNING and decisions at DEBUG, and must not call the controller.
+     * at INFO, problems at WARNING and decisions at DEBUG, and must not call the controller. To log
+     * nothing, pass a callback that does nothing.
      */
     public Builder log(BiConsumer<Level, Supplier<String>> log) {
       this.log = requireNonNull(log, "log");

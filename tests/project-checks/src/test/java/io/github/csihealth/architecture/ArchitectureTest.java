@@ -4,12 +4,14 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +50,11 @@ class ArchitectureTest {
               ".*\\.wait\\(",
               // Guava's classes that use clocks or threads
               "com.google.common.(cache|util.concurrent|base.Stopwatch|base.Ticker)"));
+
+  private static final Set<String> CONTROLLER_BUILDERS =
+      Set.of(
+          "io.github.csihealth.reconcile.ClaimHealthController$Builder",
+          "io.github.csihealth.reconcile.NodeHealthController$Builder");
 
   private static final Pattern TEST_CLASSES = Pattern.compile(".*(/test-classes/|-tests\\.jar!).*");
 
@@ -149,8 +156,16 @@ class ArchitectureTest {
         .accessTargetWhere(
             DescribedPredicate.describe(
                 "threads, clocks, randomness or I/O",
-                access -> IMPURE.matcher(access.getTarget().getFullName()).lookingAt()))
+                access ->
+                    IMPURE.matcher(access.getTarget().getFullName()).lookingAt()
+                        && !getsDefaultLogger(access)))
         .check(CLASSES);
+  }
+
+  /** The default logger of the two controllers is the core's only side effect. */
+  private static boolean getsDefaultLogger(JavaAccess<?> access) {
+    return CONTROLLER_BUILDERS.contains(access.getOriginOwner().getName())
+        && access.getTarget().getFullName().equals("java.lang.System.getLogger(java.lang.String)");
   }
 
   @Test
