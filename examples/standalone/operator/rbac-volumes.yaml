@@ -8,4 +8,4 @@ rules:
     verbs: [list, watch, get, update] # Without them, no volume is replaced.
   - apiGroups: [storage.k8s.io]
     resources: [csinodes]
-    verbs: [list, watch] # Without them, the condition misses what nodes report about a backend.
+    verbs: [list, watch] # Without them, the condition is Unknown instead of True.

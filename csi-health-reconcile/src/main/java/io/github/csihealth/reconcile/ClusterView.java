@@ -107,6 +107,15 @@ public final class ClusterView {
   }
 
   /**
+   * Declares that RBAC does not allow you to watch CSINodes. A pod on a node is then never reported
+   * healthy, because that node may have reported a fault of the storage backend. This does not
+   * affect replacement decisions, which take CSINodes from a {@link ClusterSnapshot}.
+   */
+  public synchronized void setCsiNodesForbidden() {
+    options.setCsiNodesForbidden();
+  }
+
+  /**
    * Sets the drivers whose stored health counts as fresh while they have no heartbeat, such as
    * those that Kubernetes' own sidecar monitors.
    */

@@ -25,7 +25,7 @@ final class ClusterWatches {
   private static final String WITHOUT_VOLUMES =
       "no volume can be replaced, and a PVC without the annotation volume.kubernetes.io/storage-provisioner is Unknown";
   private static final String WITHOUT_CSI_NODES =
-      "a condition misses the faults that nodes report about a storage backend";
+      "the storage of pods is Unknown instead of healthy. Grant the permission, or set withoutCsiNodes()";
 
   private final ClusterReader reader;
   private final ClusterView view;
@@ -53,9 +53,16 @@ final class ClusterWatches {
     }
   }
 
+  /** Starts the watch of CSINodes, and blocks until they are listed. */
+  void watchCsiNodes() throws ApiException, InterruptedException {
+    if (!watchIfAllowed(Resource.CSI_NODES, WITHOUT_CSI_NODES)) {
+      view.setCsiNodesForbidden();
+    }
+  }
+
   /**
-   * Starts the watches of heartbeats, CSINodes and pods, and blocks until they are listed. Call it
-   * after {@link #watchVolumesAndClaims}, so that no pod is ever seen without its PVCs.
+   * Starts the watches of heartbeats and pods, and blocks until they are listed. Call it last, so
+   * that no pod is ever seen without its PVCs and its CSINode.
    *
    * @param podSelector a label selector; empty for all pods
    */
@@ -63,7 +70,6 @@ final class ClusterWatches {
     for (String namespace : reader.trustedNamespaces()) {
       watch(Resource.HEARTBEATS, namespace);
     }
-    var _ = watchIfAllowed(Resource.CSI_NODES, WITHOUT_CSI_NODES);
     for (String namespace : reader.namespaces()) {
       ListWatcher.Builder pods =
           reader.informer(Resource.PODS, namespace).labelSelector(podSelector);

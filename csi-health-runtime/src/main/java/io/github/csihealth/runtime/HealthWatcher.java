@@ -64,6 +64,7 @@ public class HealthWatcher implements AutoCloseable {
   private final ApiCaller api;
   private final InstantSource clock;
   private final boolean watchesPods;
+  private final boolean watchesCsiNodes;
   private final Supervisor supervisor;
   private final WatcherListeners listeners;
   private final ClusterWatches watches;
@@ -76,6 +77,7 @@ public class HealthWatcher implements AutoCloseable {
     api = ApiCallers.supervised(options.api, supervisor);
     clock = options.clock;
     watchesPods = options.watchesPods;
+    watchesCsiNodes = options.watchesCsiNodes;
     view = new ClusterView(options.trustedNamespaces, options.settleTime);
     view.setNamespaces(options.namespaces);
     view.setDriversWithoutHeartbeat(options.driversWithoutHeartbeat);
@@ -105,6 +107,9 @@ public class HealthWatcher implements AutoCloseable {
   private void start(String podSelector) throws ApiException, InterruptedException {
     watches.watchVolumesAndClaims();
     if (watchesPods) {
+      if (watchesCsiNodes) {
+        watches.watchCsiNodes();
+      }
       watches.watchPodHealth(podSelector);
       listeners.start();
     }
@@ -327,6 +332,7 @@ public class HealthWatcher implements AutoCloseable {
    * <tr><td>{@link #settleTime(Duration) settleTime}</td><td>10 minutes</td></tr>
    * <tr><td>{@link #podSelector(String) podSelector}, {@link #withoutPods withoutPods}</td>
    *     <td>All pods are watched</td></tr>
+   * <tr><td>{@link #withoutCsiNodes withoutCsiNodes}</td><td>CSINodes are watched</td></tr>
    * <tr><td>{@link #clock(InstantSource) clock}</td><td>The system clock</td></tr>
    * <tr><td>{@link #logger(System.Logger) logger}</td>
    *     <td>The {@linkplain System#getLogger system logger} named after
@@ -344,6 +350,7 @@ public class HealthWatcher implements AutoCloseable {
     private Duration settleTime = DEFAULT_SETTLE_TIME;
     private String podSelector = "";
     private boolean watchesPods = true;
+    private boolean watchesCsiNodes = true;
     private InstantSource clock = InstantSource.system();
     private System.Logger logger = System.getLogger(HealthWatcher.class.getName());
 
@@ -415,7 +422,8 @@ public class HealthWatcher implements AutoCloseable {
      * the watcher logs a warning and continues. Without PersistentVolumes, no volume is replaced,
      * and a PVC's driver is taken from its annotation {@code
      * volume.kubernetes.io/storage-provisioner}, which a statically provisioned PVC lacks. Without
-     * CSINodes, the watcher misses the faults that nodes report for storage backends.
+     * CSINodes, the storage of a pod is unknown instead of healthy, unless you set {@link
+     * #withoutCsiNodes}.
      *
      * @throws IllegalArgumentException if there is no namespace, or a name is invalid
      */
@@ -466,6 +474,16 @@ public class HealthWatcher implements AutoCloseable {
      */
     public Builder withoutPods() {
       watchesPods = false;
+      return this;
+    }
+
+    /**
+     * Does not watch CSINodes, so the watcher needs no permission for that. A pod's storage can
+     * then be healthy although its node reports a fault of the storage backend. Replacement
+     * decisions still list CSINodes; see {@link ReplacementPolicy#allowingForbiddenCsiNodes}.
+     */
+    public Builder withoutCsiNodes() {
+      watchesCsiNodes = false;
       return this;
     }
 

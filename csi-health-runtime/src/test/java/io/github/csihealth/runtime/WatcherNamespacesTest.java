@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.ManualClock;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
@@ -105,9 +106,8 @@ class WatcherNamespacesTest {
     fixture.forbidListing("csinodes");
     // A watcher of all namespaces needs these permissions, but one of a single namespace does not.
     assertThatThrownBy(fixture::startMonitorAndWatcher).hasMessageStartingWith("403");
-    fixture.startMonitorAndWatcher(fixture.builder().inNamespaces("shop"));
+    fixture.startMonitorAndWatcher(fixture.builder().inNamespaces("shop").withoutCsiNodes());
     assertThat(log.has("so no volume can be replaced")).isTrue();
-    assertThat(log.has("so a condition misses the faults")).isTrue();
     assertThat(fixture.watcher().readiness().isOk()).isTrue();
     fixture.awaitCondition("Unknown/DriverUnknown");
 
@@ -132,6 +132,34 @@ class WatcherNamespacesTest {
     fixture.awaitCondition("False/Gone");
     assertThat(fixture.decide("data-db-0", AFTER_TEN_MINUTES).message())
         .startsWith("RBAC does not allow watching the PersistentVolumes");
+  }
+
+  @Test
+  void forbiddenCsiNodesMakeTheConditionUnknownButAWaiverStillAllowsAReplacement()
+      throws Exception {
+    fixture.addReplica("db-0");
+    fixture.addReplica("db-1");
+    fixture.forbidListing("csinodes");
+    fixture.startMonitorAndWatcher(fixture.builder().inNamespaces("shop"));
+    assertThat(log.has("so the storage of pods is Unknown")).isTrue();
+    assertThat(fixture.watcher().readiness().isOk()).isTrue();
+    fixture.awaitCondition("Unknown/CsiNodesForbidden");
+
+    cluster.monitor().report("shop", "data-db-0", INACCESSIBLE, "Gone");
+    fixture.awaitCondition("False/Gone");
+    ReplacementPolicy policy = AFTER_TEN_MINUTES.allowingForbiddenCsiNodes();
+    fixture.awaitDecision("data-db-0", policy, Reason.TOO_EARLY);
+    clock.advance(Duration.ofMinutes(10));
+    fixture.awaitDecision("data-db-0", policy, Reason.SAFE);
+  }
+
+  @Test
+  void aWatcherWithoutCsiNodesNeedsNoPermissionForThem() throws Exception {
+    fixture.addReplica("db-0");
+    fixture.forbidListing("csinodes");
+    fixture.startMonitorAndWatcher(fixture.builder().withoutCsiNodes());
+    fixture.awaitCondition("True/Healthy");
+    assertThat(server.requests()).noneMatch(request -> request.resource().equals("csinodes"));
   }
 
   @Test

@@ -211,6 +211,24 @@ class WorkloadHealthViewTest {
   }
 
   @Test
+  void withoutAccessToCsiNodesAPodOnANodeIsUnknown() {
+    setAppLabel(DATA, "db");
+    shop.monitor.poll();
+    shop.view().setCsiNodesForbidden();
+    assertThat(reasonOfDatabase()).isEqualTo("CsiNodesForbidden");
+    assertThat(reason(ofClaims("app=db"))).isEqualTo("CsiNodesForbidden");
+    shop.remove(PODS, "db-0");
+    assertThat(reason(ofClaims("app=db"))).as("no node uses the PVC").isEqualTo("Healthy");
+  }
+
+  @Test
+  void anUnmonitoredVolumeNeedsNoAccessToCsiNodes() {
+    shop.view().setCsiNodesForbidden();
+    shop.view().setUnmonitoredDrivers(Set.of(Shop.DRIVER));
+    assertThat(reasonOfDatabase()).isEqualTo("NoVolumes");
+  }
+
+  @Test
   void anUnboundPvcHasOnlyTheFindingClaimNotBound() {
     shop.put(CLAIMS, Shop.json("{'metadata': {'namespace': 'shop', 'name': '%s'}}", DATA));
     assertThat(ofPods("app=db").pods().get("db-0").findings())

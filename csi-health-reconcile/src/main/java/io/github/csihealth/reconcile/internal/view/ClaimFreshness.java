@@ -4,6 +4,7 @@ import static io.github.csihealth.reconcile.internal.objects.ObjectKeys.key;
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.model.VolumeMode;
@@ -39,6 +40,10 @@ public final class ClaimFreshness {
   private static final VolumeHealthCondition DRIVER_UNKNOWN =
       unknown(
           "DriverUnknown", "the PVC names no provisioner, and RBAC does not allow watching PVs");
+  private static final VolumeHealthCondition CSI_NODES_FORBIDDEN =
+      unknown(
+          "CsiNodesForbidden",
+          "RBAC does not allow watching CSINodes, where nodes report faults of a storage backend. Grant list and watch on csinodes, or set the watcher's withoutCsiNodes");
   private static final VolumeHealthCondition WATCH_DOWN =
       unknown("WatchDown", "the API server cannot be watched");
 
@@ -124,8 +129,23 @@ public final class ClaimFreshness {
     return options.isUnmonitored(volume.driver());
   }
 
-  /** Returns why the stored health of a bound PVC may be outdated; empty if it can be trusted. */
-  Optional<VolumeHealthCondition> unknownCondition(Claim claim, Instant now) {
+  /**
+   * Returns why the health of a pod's bound PVC may be outdated or incomplete; empty if it can be
+   * trusted.
+   */
+  Optional<VolumeHealthCondition> unknownCondition(Pod pod, Claim claim, Instant now) {
+    return whyOutdated(claim, now).or(() -> whyIncomplete(pod, claim));
+  }
+
+  private Optional<VolumeHealthCondition> whyIncomplete(Pod pod, Claim claim) {
+    boolean isScheduled = !pod.nodeName().isEmpty();
+    if (options.areCsiNodesForbidden() && isScheduled && needsMonitor(claim)) {
+      return Optional.of(CSI_NODES_FORBIDDEN);
+    }
+    return Optional.empty();
+  }
+
+  private Optional<VolumeHealthCondition> whyOutdated(Claim claim, Instant now) {
     if (!needsMonitor(claim)) {
       return Optional.empty();
     }

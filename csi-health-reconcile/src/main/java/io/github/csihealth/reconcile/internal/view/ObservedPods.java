@@ -181,15 +181,16 @@ public final class ObservedPods {
   }
 
   /**
-   * Returns the stored health, plus an unknown finding for each PVC whose health may be outdated.
-   * Inline volumes count only if they have findings. Call {@link #updateGracePeriods} first.
+   * Returns the stored health, plus an unknown finding for each PVC whose health may be outdated or
+   * incomplete. Inline volumes count only if they have findings. Call {@link #updateGracePeriods}
+   * first.
    */
   PodStorageHealth withFreshness(Pod pod, PodStorageHealth stored, Instant now) {
     var findings = new ArrayList<>(stored.findings());
     for (Pod.Volume volume : pod.volumes()) {
       claims
           .get(key(pod.namespace(), volume.claimName()))
-          .flatMap(claim -> freshness.unknownCondition(claim, now))
+          .flatMap(claim -> freshness.unknownCondition(pod, claim, now))
           .ifPresent(unknown -> findings.add(unknownFinding(volume, unknown)));
     }
     // A monitored PVC without findings counts as healthy. Any finding overrides this flag.

@@ -12,6 +12,7 @@ public final class ViewOptions {
   private Set<String> watchedNamespaces = Set.of();
   private Set<String> unmonitoredDrivers = Set.of();
   private boolean areVolumesForbidden;
+  private boolean areCsiNodesForbidden;
 
   public ViewOptions(Set<String> trustedNamespaces) {
     this.trustedNamespaces = Set.copyOf(trustedNamespaces);
@@ -31,6 +32,10 @@ public final class ViewOptions {
 
   public void setVolumesForbidden() {
     areVolumesForbidden = true;
+  }
+
+  public void setCsiNodesForbidden() {
+    areCsiNodesForbidden = true;
   }
 
   /** The namespaces whose heartbeats are trusted. */
@@ -60,5 +65,10 @@ public final class ViewOptions {
   /** Whether RBAC forbids listing PVs. */
   public boolean areVolumesForbidden() {
     return areVolumesForbidden;
+  }
+
+  /** Whether RBAC forbids watching CSINodes. */
+  boolean areCsiNodesForbidden() {
+    return areCsiNodesForbidden;
   }
 }
