@@ -33,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -67,12 +68,24 @@ public final class NodeHealthController extends HealthController {
 
   private final String node;
   private final EventRecorder events;
+
+  /**
+   * The Events about storage backends, which are in a namespace of their own. They have a separate
+   * history, so that a missing permission in that namespace does not affect the Events of pods.
+   */
+  private final EventRecorder storageEvents;
+
   private final NodeContext context;
   private final Map<String, TrackedPod> podsByUid = new LinkedHashMap<>();
   private final Map<String, String> uidByQualifiedName = new HashMap<>();
   private final TrackedStorage storage;
   private final boolean hasStorageEvents;
   private boolean hasObservedPod;
+
+  /**
+   * Whether the next report about storage must first load the history of {@link #storageEvents}.
+   */
+  private boolean needsStorageHistory;
 
   private NodeHealthController(Builder options) {
     super(options.log);
@@ -81,6 +94,7 @@ public final class NodeHealthController extends HealthController {
     RequestQueue patchQueue = addQueue(new RateLimit(QPS, BURST), MAX_CONCURRENT);
     hasStorageEvents = options.storageEvents;
     events = new EventRecorder(EVENT_SOURCE, eventQueue, /* historyQueue= */ eventQueue);
+    storageEvents = new EventRecorder(EVENT_SOURCE, eventQueue, /* historyQueue= */ eventQueue);
     context =
         new NodeContext(
             options.place,
@@ -233,23 +247,22 @@ public final class NodeHealthController extends HealthController {
    * continued, and a volume that recovered meanwhile gets its recovery Event. Call this once, after
    * you have first observed the pods.
    *
-   * <p>Events cannot be selected by node, so they are listed in each namespace of these pods.
-   * Without the {@code list} permission on {@code events}, the history is skipped.
+   * <p>Events cannot be selected by node, so they are listed in each namespace of these pods. Those
+   * about storage backends are listed at the next call of {@link #reportStorage}. Without the
+   * {@code list} permission on {@code events}, the history is skipped.
    */
   public synchronized void loadEventHistory() {
     var namespaces = new TreeSet<String>();
     podsWithMounts().stream()
         .filter(pod -> !pod.volumes().isEmpty())
         .forEach(pod -> namespaces.add(pod.namespace()));
-    if (hasStorageEvents) {
-      namespaces.add(EventSubject.CLUSTER_NAMESPACE);
-    }
     events.history().load(namespaces);
+    needsStorageHistory = true;
   }
 
   /** Returns whether the first attempt of {@link #loadEventHistory} is still running. */
   public synchronized boolean isLoadingEventHistory() {
-    return events.history().isLoading();
+    return events.history().isLoading() || storageEvents.history().isLoading();
   }
 
   /**
@@ -269,6 +282,7 @@ public final class NodeHealthController extends HealthController {
   @Override
   void tidyUp() {
     events.history().tidyUp();
+    storageEvents.history().tidyUp();
   }
 
   /**
@@ -284,9 +298,10 @@ public final class NodeHealthController extends HealthController {
   }
 
   /**
-   * Records the health of a driver's storage backends. With {@link Builder#status}, it is stored on
-   * the CSINode while the driver is registered there. With {@link Builder#storageEvents(boolean)},
-   * its transitions get Events.
+   * Records the health of a driver's storage backends. Its transitions get {@linkplain
+   * Builder#storageEvents(boolean) Events}, which needs the {@code create} and {@code patch}
+   * permissions on {@code events} in the namespace {@code default}. With {@link Builder#status}, it
+   * is also stored on the CSINode while the driver is registered there.
    */
   public synchronized void reportStorage(String driver, StorageHealthReport report, Instant now) {
     requireNonNull(driver, "driver");
@@ -307,6 +322,10 @@ public final class NodeHealthController extends HealthController {
   }
 
   private void announceStorage(String driver, StorageHealthReport report) {
+    if (needsStorageHistory) {
+      needsStorageHistory = false;
+      storageEvents.history().load(Set.of(EventSubject.CLUSTER_NAMESPACE));
+    }
     StorageHealthStatus health = storage.health().get(driver);
     if (health == null) {
       return; // No report has said anything about this driver yet.
@@ -314,7 +333,7 @@ public final class NodeHealthController extends HealthController {
     // An unknown report may continue a Warning, but must not announce a recovery.
     boolean hasKnownHealth = !report.isUnknown() || health.state() == HealthState.UNHEALTHY;
     if (hasKnownHealth) {
-      events.announce(
+      storageEvents.announce(
           EventSubject.ofBackend(node, driver),
           HealthEvent.ofBackend(driver, health),
           () -> HealthEvent.ofBackend(driver, StorageHealthStatus.ABSENT));
@@ -344,7 +363,7 @@ public final class NodeHealthController extends HealthController {
 
   /** Returns the number of volumes and backends with a transition whose Event is still pending. */
   public synchronized long pendingEvents() {
-    return events.pending();
+    return events.pending() + storageEvents.pending();
   }
 
   /** Returns the number of pods and CSINodes with a transition that is not stored yet. */
@@ -367,7 +386,7 @@ public final class NodeHealthController extends HealthController {
    * <tr><td>{@link #annotations annotations}, {@link #status status}</td>
    *     <td>Health is not stored; only Events are emitted</td></tr>
    * <tr><td>{@link #reasonsOf reasonsOf}</td><td>No reasons are declared</td></tr>
-   * <tr><td>{@link #storageEvents(boolean) storageEvents}</td><td>Disabled</td></tr>
+   * <tr><td>{@link #storageEvents(boolean) storageEvents}</td><td>Enabled</td></tr>
    * <tr><td>{@link #terminatingPods(boolean) terminatingPods}</td><td>Disabled</td></tr>
    * <tr><td>{@link #log(BiConsumer) log}</td>
    *     <td>The {@linkplain System#getLogger system logger} named after
@@ -380,7 +399,7 @@ public final class NodeHealthController extends HealthController {
     private final String node;
     private final Map<String, String> checkByReason = new HashMap<>();
     private HealthPlace place = HealthPlace.NONE;
-    private boolean storageEvents;
+    private boolean storageEvents = true;
     private boolean terminatingPods;
     private KubernetesVersion version = KubernetesVersion.V1_37;
     private BiConsumer<Level, Supplier<String>> log =

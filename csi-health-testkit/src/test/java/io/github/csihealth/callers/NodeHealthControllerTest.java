@@ -115,8 +115,25 @@ class NodeHealthControllerTest {
   }
 
   @Test
+  void thePodsKeepTheirEventHistoryWithoutPermissionsInTheNamespaceDefault() {
+    server.failNext(
+        Integer.MAX_VALUE,
+        request -> request.namespace().equals("default"),
+        Fault.status(403, "Forbidden"));
+    for (VolumeHealthReport mount : List.of(FULL, HEALTHY)) {
+      controller = NodeHealthController.builder("node").build();
+      observePod();
+      controller.loadEventHistory();
+      controller.reportStorage("disk", StorageHealthReport.HEALTHY, now);
+      reportAndRunASecond(mount, HEALTHY);
+    }
+    assertThat(eventMessages()).last().asString().endsWith("has no condition");
+    server.clearFaults();
+  }
+
+  @Test
   void aBackendIsAnnouncedOnTheNodeAcrossRestarts() {
-    var withEvents = NodeHealthController.builder("node").storageEvents(true);
+    var withEvents = NodeHealthController.builder("node");
     var down =
         StorageHealthReport.of(
             new StorageHealthCondition(
@@ -240,7 +257,12 @@ class NodeHealthControllerTest {
   void writesTheStatusInPlaceOfAKubelet(KubernetesVersion version) {
     server.close();
     startServer(version);
-    controller = NodeHealthController.builder("node").annotations().status(version).build();
+    controller =
+        NodeHealthController.builder("node")
+            .annotations()
+            .status(version)
+            .storageEvents(false)
+            .build();
     observePod();
     var down = new StorageHealthCondition(StorageHealthStatusType.STORAGE_UNREACHABLE, "Down", "");
     server.setStorageHealth("node", "disk");

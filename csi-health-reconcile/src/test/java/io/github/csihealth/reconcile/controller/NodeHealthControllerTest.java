@@ -177,7 +177,6 @@ class NodeHealthControllerTest {
 
   @Test
   void theWarningsOfEachVolumeAndBackendAreRenewedAfter25Minutes() {
-    fixture.options.storageEvents(true);
     fixture.restart();
     List.of("data", "logs").forEach(volume -> fixture.report("web", volume, Map.of("mount", SLOW)));
     List.of("disk", "file")
@@ -205,7 +204,6 @@ class NodeHealthControllerTest {
 
   @Test
   void aFaultThatFollowsAnotherIsLoggedAndAnnouncedWithItsMessage() {
-    fixture.options.storageEvents(true);
     fixture.restart();
     List.of(degraded("A:one"), degraded("B:two")).forEach(this::reportAndRun);
     reportStorageAndRun(pathLost("three"));
@@ -223,7 +221,6 @@ class NodeHealthControllerTest {
 
   @Test
   void aNewMessageOfAVolumeOrABackendGetsIntoItsEventAfterFiveMinutes() {
-    fixture.options.storageEvents(true);
     fixture.restart();
     for (String message : List.of("old", "new")) {
       reportAndRun(degraded("Slow:" + message));
@@ -331,7 +328,6 @@ class NodeHealthControllerTest {
   /** Each pod is named after its change, except web, which recovers. */
   @Test
   void aBackendGoesFirstAndARecoveryPrecedesDegraded() {
-    fixture.options.storageEvents(true);
     fixture.restartStoringIn(HealthPlace.STATUS);
     List.of("degraded", "inaccessible").forEach(fixture::createPod);
     reportAndRun(SLOW);
@@ -628,6 +624,7 @@ class NodeHealthControllerTest {
 
   @Test
   void theObjectsOfAnotherNodeAreIgnored() {
+    fixture.options.storageEvents(false);
     fixture.restartStoringIn(HealthPlace.STATUS);
     fixture.controller().forgetPod(podUid());
     fixture.patchAndRun("web", "{'spec': {'nodeName': 'node-2'}}");
@@ -693,6 +690,7 @@ class NodeHealthControllerTest {
 
   @Test
   void aBackendIsStoredWhileItsDriverIsRegistered() {
+    fixture.options.storageEvents(false);
     fixture.restartStoringIn(HealthPlace.STATUS);
     fixture.controller().reportStorage("disk", PATH_LOST, fixture.now());
     assertThat(fixture.controller().pendingWrites()).isOne();
@@ -731,7 +729,7 @@ class NodeHealthControllerTest {
 
   @Test
   void aBackendIsAnnouncedOnTheNodeAndItsRepairAfterARestart() {
-    fixture.options.storageEvents(true).annotations();
+    fixture.options.annotations();
     fixture.restart();
     reportStorageAndRun(PATH_LOST);
     JsonNode event = Iterables.getOnlyElement(fixture.api.events().all());
@@ -739,8 +737,8 @@ class NodeHealthControllerTest {
     assertThat(event.at("/involvedObject/kind").asText()).isEqualTo("Node");
     assertThat(event.path("message").asText()).contains("disk", "StorageDegraded/PathLost");
     restartWithEventHistory();
-    assertThat(fixture.sent("/default/events?")).hasSize(1);
     reportStorageAndRun(StorageHealthReport.UNKNOWN);
+    assertThat(fixture.sent("/default/events?")).hasSize(1);
     assertThat(events()).containsExactly("StorageHealthAbnormal 1");
     reportStorageAndRun(StorageHealthReport.HEALTHY);
     assertThat(events()).containsExactly("StorageHealthAbnormal 1", "StorageHealthRecovered 1");
@@ -752,7 +750,6 @@ class NodeHealthControllerTest {
 
   @Test
   void anotherReasonOfABackendIsAnotherEventEvenIfACheckHasFailed() {
-    fixture.options.storageEvents(true);
     fixture.restart();
     reportStorageAndRun(PATH_LOST);
     var down = StorageHealthReport.of(new StorageHealthCondition(STORAGE_UNREACHABLE, "Down", ""));
@@ -762,7 +759,6 @@ class NodeHealthControllerTest {
 
   @Test
   void anUnknownBackendIsNotAnnouncedAsRecovered() {
-    fixture.options.storageEvents(true);
     fixture.restart();
     reportStorageAndRun(PATH_LOST);
     fixture.options.status(V1_38);
@@ -820,7 +816,6 @@ class NodeHealthControllerTest {
 
   @Test
   void aRestartRepeatsNoWarningInAnyNamespace() {
-    fixture.options.storageEvents(true);
     fixture.createPod("ledger");
     fixture.patchAndRun("ledger", "{'metadata': {'namespace': 'bank'}}");
     // The first round emits the Warnings, and the second finds them in the history.
@@ -836,8 +831,16 @@ class NodeHealthControllerTest {
         .as("the second round only lists Events; those of the node are in default")
         .containsExactly(
             "/api/v1/namespaces/bank/events",
-            "/api/v1/namespaces/default/events",
-            "/api/v1/namespaces/shop/events");
+            "/api/v1/namespaces/shop/events",
+            "/api/v1/namespaces/default/events");
+  }
+
+  @Test
+  void withoutStorageEventsNoRequestGoesToTheNamespaceDefault() {
+    fixture.options.storageEvents(false);
+    restartWithEventHistory();
+    reportStorageAndRun(PATH_LOST);
+    assertThat(fixture.sent("/default/")).isEmpty();
   }
 
   @Test

@@ -137,7 +137,6 @@ public final class NodeAgent implements AutoCloseable {
     NodeHealthController.Builder options =
         NodeHealthController.builder(settings.node)
             .reasonsOf(VolumeChecks.MOUNT_CHECK, PodView.REASONS)
-            .storageEvents(true)
             .terminatingPods(true)
             .log(System.getLogger(NodeAgent.class.getName())::log);
     if (settings.annotates) {

@@ -63,7 +63,7 @@ final class ObjectNames {
   }
 
   private void addEventsOfNodes() {
-    var controller = NodeHealthController.builder("node").storageEvents(true).build();
+    var controller = NodeHealthController.builder("node").build();
     var slow = new StorageHealthCondition(StorageHealthStatusType.STORAGE_DEGRADED, "Slow", "");
     for (var report : List.of(StorageHealthReport.of(slow), StorageHealthReport.HEALTHY)) {
       controller.reportStorage("driver", report, Instant.EPOCH);
