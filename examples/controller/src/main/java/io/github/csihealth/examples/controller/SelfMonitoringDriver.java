@@ -27,8 +27,10 @@ import java.util.concurrent.Executors;
  * The health part of a CSI controller plugin that needs no monitor sidecar: it writes PVC health,
  * Events and a heartbeat itself.
  *
- * <p>This example keeps no record of its volumes, so a deleted volume gets no condition. In your
- * driver, report it from both sources, as the example in the Javadoc of {@link HealthService} does.
+ * <p>This example keeps no record of its volumes, so it returns {@code NOT_FOUND} for a deleted
+ * volume, and leaves it to the monitor to infer the deletion. If your driver has such a record,
+ * report the deletion from both sources, as the example in the Javadoc of {@link HealthService}
+ * does.
  */
 final class SelfMonitoringDriver {
 
@@ -58,13 +60,25 @@ final class SelfMonitoringDriver {
   static UnixServer serve(UnixEndpoint endpoint, VendorApi vendor) throws IOException {
     HealthService health =
         HealthService.on(Executors.newCachedThreadPool())
-            .volumes(request -> Optional.ofNullable(vendor.health().get(request.volumeId())))
+            .volumes(request -> healthOf(vendor, request.volumeId()))
             .list(request ->
                 Maps.filterValues(
-                    vendor.health(), report -> !VolumeHealthReport.HEALTHY.equals(report)));
+                    vendor.inventory(), report -> !VolumeHealthReport.HEALTHY.equals(report)));
     return UnixServer.builder(endpoint)
         .service(health.addTo(new ControllerService().bindService()))
         .start();
+  }
+
+  /** Returns the health of a volume, or empty if it does not exist. */
+  static Optional<VolumeHealthReport> healthOf(VendorApi vendor, String id) throws IOException {
+    VolumeHealthReport report = vendor.lookUp(id);
+    if (!report.equals(VendorApi.DELETED)) {
+      return Optional.of(report);
+    }
+    if (vendor.inventory().isEmpty()) {
+      throw new IOException("the vendor finds no volume at all, which looks like an outage");
+    }
+    return Optional.empty();
   }
 
   /**
@@ -74,7 +88,8 @@ final class SelfMonitoringDriver {
   static HealthMonitor startMonitor(
       Channel self, KubernetesClient client, String namespace, Duration interval) {
     return HealthMonitor.builder(Fabric8.api(client), NAME)
-        .source(CsiSource.of(self))
+        // The vendor knows all volumes, so NOT_FOUND means that a volume was deleted.
+        .source(CsiSource.of(self).withPoller(poller -> poller.withCentralController(true)))
         .interval(interval)
         .leaderElection(namespace)
         .start();

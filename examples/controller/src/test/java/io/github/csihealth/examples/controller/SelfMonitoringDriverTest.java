@@ -2,6 +2,7 @@ package io.github.csihealth.examples.controller;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -13,6 +14,7 @@ import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.junit.CsiHealthExtension;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +35,11 @@ class SelfMonitoringDriverTest {
     server.boundClaim("shop", "data", "csi.vendor.com", "vol-1");
     server.boundClaim("shop", "healthy", "csi.vendor.com", "vol-2");
     var vendor = FakeVendor.withOfflineVolume(folder);
+    Files.writeString(
+        vendor.file(),
+        """
+        [{"id": "vol-1", "state": "offline"}, {"id": "vol-2", "state": "online"}]
+        """);
     var endpoint = UnixEndpoint.parse(folder.resolve("csi.sock").toString());
     var config = Config.fromKubeconfig(server.kubeconfig());
     try (var client = new KubernetesClientBuilder().withConfig(config).build();
@@ -52,6 +59,40 @@ class SelfMonitoringDriverTest {
       assertThat(server.claim("shop", "data").health().has(INACCESSIBLE)).isTrue();
       assertThat(server.list("events")).singleElement().asString().contains("Offline");
       assertThat(monitor.isLeader()).isTrue();
+    }
+  }
+
+  @Test
+  void aDeletedVolumeIsReported(InMemoryApiServer server, @TempDir Path folder) throws Exception {
+    server.boundClaim("shop", "data", "csi.vendor.com", "vol-1");
+    var endpoint = UnixEndpoint.parse(folder.resolve("csi.sock").toString());
+    var config = Config.fromKubeconfig(server.kubeconfig());
+    try (var vendor = new FakeVendorServer();
+        var client = new KubernetesClientBuilder().withConfig(config).build();
+        var driver = SelfMonitoringDriver.serve(endpoint, vendor.api());
+        var self = UnixChannel.dial(driver.endpoint());
+        var monitor =
+            SelfMonitoringDriver.startMonitor(
+                self.channel(), client, "storage", Duration.ofMillis(100))) {
+      vendor.states.put("vol-1", "not-found");
+      while (!server.list("events").toString().contains("NotFound")) {
+        Thread.sleep(10);
+      }
+      assertThat(monitor.isLeader()).isTrue();
+    }
+  }
+
+  @Test
+  void anOutageDoesNotLookLikeADeletion() throws IOException {
+    try (var vendor = new FakeVendorServer()) {
+      assertThatIOException()
+          .as("the lookup fails")
+          .isThrownBy(() -> SelfMonitoringDriver.healthOf(vendor.api(), "vol-1"));
+      vendor.states.put("vol-1", "not-found");
+      vendor.inventory = "[]";
+      assertThatIOException()
+          .isThrownBy(() -> SelfMonitoringDriver.healthOf(vendor.api(), "vol-1"))
+          .withMessageContaining("outage");
     }
   }
 
