@@ -7,7 +7,6 @@ import io.github.csihealth.runtime.HealthMonitor;
 import io.github.csihealth.runtime.HealthWatcher;
 import io.github.csihealth.runtime.MonitorException;
 import io.github.csihealth.runtime.VolumeReplacer;
-import io.quarkus.logging.Log;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
@@ -26,7 +25,6 @@ class HealthBeans {
 
   /** Quarkus would keep running without the monitor. */
   private static void exit(MonitorException failure) {
-    Log.error("The health monitor has stopped", failure);
     Quarkus.asyncExit(1);
   }
 
