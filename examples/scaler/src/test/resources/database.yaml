@@ -2,6 +2,8 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: db
+  annotations:
+    scaler.example.com/stop-on-failure: "true"
 spec:
   replicas: 2
   serviceName: db

@@ -382,6 +382,54 @@ class ScalerTest {
     assertReplicasAndEvents(2, "DryRun");
   }
 
+  @Test
+  void onlyActEndsTheDryRun() {
+    assertThat(Scaler.isDryRun(List.of())).isTrue();
+    assertThat(Scaler.isDryRun(List.of("--dry-run"))).isTrue();
+    assertThat(Scaler.isDryRun(List.of("--act", "--dry-run"))).isTrue();
+    assertThat(Scaler.isDryRun(List.of("--act"))).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"null", "'false'"})
+  void aSetThatHasNotOptedInIsLeftAlone(String optIn) {
+    setOptIn(optIn);
+    makeInaccessibleForElevenMinutes("data-db-1");
+    assertReplicasAndEvents(2);
+
+    // Starting it during the failure is not recorded as an override either.
+    database.scale(0);
+    clock.advance(Duration.ofMinutes(1));
+    database.scale(2);
+    clock.advance(Duration.ofMinutes(1));
+    assertReplicasAndEvents(2);
+  }
+
+  @Test
+  void aStoppedSetIsRestartedWithoutTheOptInButNotStoppedAgain() {
+    makeInaccessibleForElevenMinutes("data-db-1");
+    setOptIn("null");
+    makeHealthyForOneMinute("data-db-1");
+    makeInaccessibleForElevenMinutes("data-db-1");
+    assertThat(database.replicas()).isEqualTo(2);
+    assertThat(database.events()).containsOnlyOnce("ScaledDown", "ScaledUp");
+  }
+
+  @Test
+  void anOverrideEndsWithoutTheOptIn() {
+    database.patch("{'metadata': {'annotations': {'scaler.example.com/overridden': 'true'}}}");
+    setOptIn("null");
+    makeHealthyForOneMinute("data-db-1");
+    assertReplicasAndEvents(2, "ScalingResumed");
+  }
+
+  /** Sets the annotation to this JSON value; {@code null} removes it. */
+  private void setOptIn(String json) {
+    database.patch(
+        "{'metadata': {'annotations': {'scaler.example.com/stop-on-failure': %s}}}"
+            .formatted(json));
+  }
+
   /** Stores these statuses as the PVC's health, from now on. */
   private void report(String claim, VolumeHealthStatusType... statuses) {
     database.report(claim, clock.instant(), statuses);
