@@ -22,7 +22,7 @@ rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   verbs: [list]
-# Optional: without it, a replica counts even if its node reports the backend unreachable.
+# A replica does not count as a copy if its node reports the backend unreachable.
 - apiGroups: [storage.k8s.io]
   resources: [csinodes]
   verbs: [list]

@@ -14,8 +14,12 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The statuses for which a PVC has opted in to replacement, and after how long. */
-record Consent(Set<VolumeHealthStatusType> statuses, Duration minAge) {
+/**
+ * The statuses for which a PVC has opted in to replacement, and after how long.
+ *
+ * @param allowsOnlyCopy whether the volume may be replaced although there is no other replica
+ */
+record Consent(Set<VolumeHealthStatusType> statuses, Duration minAge, boolean allowsOnlyCopy) {
 
   /**
    * A duration such as {@code 1h30m} or {@code 2.5s}, in either case. Hours, minutes and seconds
@@ -40,7 +44,18 @@ record Consent(Set<VolumeHealthStatusType> statuses, Duration minAge) {
     VolumeHealthStatusType extraStatus =
         parseStatus(annotations.getOrDefault(Remediator.REPLACE_ON, INACCESSIBLE.value()));
     Duration minAge = parseDuration(Remediator.REPLACE_AFTER, replaceAfter);
-    return Optional.of(new Consent(Sets.immutableEnumSet(INACCESSIBLE, extraStatus), minAge));
+    boolean allowsOnlyCopy =
+        parseOnlyCopy(annotations.getOrDefault(Remediator.REPLACE_ONLY_COPY, "false"));
+    return Optional.of(
+        new Consent(Sets.immutableEnumSet(INACCESSIBLE, extraStatus), minAge, allowsOnlyCopy));
+  }
+
+  private static boolean parseOnlyCopy(String text) {
+    return switch (text) {
+      case "true" -> true;
+      case "false" -> false;
+      default -> throw invalid(Remediator.REPLACE_ONLY_COPY, "true or false", text);
+    };
   }
 
   private static VolumeHealthStatusType parseStatus(String text) {

@@ -118,7 +118,7 @@ record Events(KubernetesClient client, boolean isDryRun) {
    */
   private static String hint(ReplacementStep step) {
     if (step.reason() == Reason.NO_HEARTBEAT) {
-      return "; --require-heartbeat is set";
+      return "; see --heartbeat-namespace and --trust-without-heartbeat";
     }
     // A step has no status code. VolumeReplacer quotes the code of a failed request in the message,
     // as in "the API server returned 403".

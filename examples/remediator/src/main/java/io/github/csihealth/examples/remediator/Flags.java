@@ -1,5 +1,7 @@
 package io.github.csihealth.examples.remediator;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.runtime.Fabric8;
 import io.github.csihealth.runtime.HealthWatcher;
@@ -14,9 +16,10 @@ record Flags(boolean isDryRun, Duration settleTime, HeartbeatPolicy heartbeats) 
 
   private static final String SETTLE_TIME = "--settle-time";
   private static final String HEARTBEAT_NAMESPACE = "--heartbeat-namespace";
+  private static final String TRUST_WITHOUT_HEARTBEAT = "--trust-without-heartbeat";
   static final String USAGE =
       "Usage: java -jar remediator.jar [--act | --dry-run] [--settle-time=10m]"
-          + " [--heartbeat-namespace=NS]... [--require-heartbeat]";
+          + " [--heartbeat-namespace=NS]... [--require-heartbeat | --trust-without-heartbeat=DRIVER...]";
 
   static Flags parseOrExit(String... args) {
     if (List.of(args).contains("--help")) {
@@ -35,6 +38,7 @@ record Flags(boolean isDryRun, Duration settleTime, HeartbeatPolicy heartbeats) 
   static Flags parse(String... args) {
     Duration settleTime = HealthWatcher.DEFAULT_SETTLE_TIME;
     var namespaces = new HashSet<String>();
+    var drivers = new HashSet<String>();
     List<String> all = List.of(args);
     for (Iterator<String> words = all.iterator(); words.hasNext(); ) {
       String word = words.next();
@@ -42,21 +46,39 @@ record Flags(boolean isDryRun, Duration settleTime, HeartbeatPolicy heartbeats) 
         settleTime = Consent.parseDuration(SETTLE_TIME, takeValue(word, words));
       } else if (hasName(word, HEARTBEAT_NAMESPACE)) {
         namespaces.add(takeValue(word, words));
+      } else if (hasName(word, TRUST_WITHOUT_HEARTBEAT)) {
+        drivers.add(takeValue(word, words));
       } else if (!Set.of("--act", "--dry-run", "--require-heartbeat").contains(word)) {
         throw new IllegalArgumentException("unknown argument: " + word);
       }
     }
     boolean isDryRun = !all.contains("--act") || all.contains("--dry-run");
-    boolean requiresHeartbeat = all.contains("--require-heartbeat");
-    return new Flags(isDryRun, settleTime, new HeartbeatPolicy(namespaces, requiresHeartbeat));
+    var heartbeats = new HeartbeatPolicy(namespaces, drivers);
+    checkArgument(
+        isDryRun || !heartbeats.trustsNothing(),
+        "--act needs --heartbeat-namespace=<namespace of the health monitor>, so that a running monitor confirms each failure."
+            + " If the monitor has no heartbeat, as upstream's sidecar, pass --trust-without-heartbeat=<CSI driver> instead");
+    if (all.contains("--require-heartbeat")) {
+      checkArgument(
+          drivers.isEmpty(),
+          "--require-heartbeat contradicts --trust-without-heartbeat; remove one of them");
+      checkArgument(
+          !namespaces.isEmpty(),
+          "--require-heartbeat needs --heartbeat-namespace=<namespace of the health monitor>,"
+              + " because tenants can create Leases in their own namespaces");
+    }
+    return new Flags(isDryRun, settleTime, heartbeats);
   }
 
   /** Returns a builder for the watcher that these flags describe. */
   HealthWatcher.Builder watcher(KubernetesClient client) {
-    return HealthWatcher.builder(Fabric8.api(client))
-        .trustHeartbeatsIn(heartbeats.trustedNamespaces().toArray(String[]::new))
-        .settleTime(settleTime)
-        .withoutPods();
+    HealthWatcher.Builder builder =
+        HealthWatcher.builder(Fabric8.api(client))
+            .trustHeartbeatsIn(heartbeats.trustedNamespaces().toArray(String[]::new))
+            .settleTime(settleTime)
+            .withoutPods();
+    heartbeats.driversWithoutHeartbeat().forEach(builder::trustWithoutHeartbeat);
+    return builder;
   }
 
   private static boolean hasName(String word, String name) {

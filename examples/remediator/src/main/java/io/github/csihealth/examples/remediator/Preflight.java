@@ -50,25 +50,37 @@ record Preflight(HealthWatcher health, Events events, boolean requiresHeartbeat)
 
   /**
    * Decides in two attempts. The first treats the pods of any owner as replicas of each other. If
-   * it finds no other replica or no single workload, the second accepts the loss of the only copy,
-   * but only for the kinds of workloads that the library knows.
+   * it finds no other replica or no single workload, the second knows only the library's kinds of
+   * workloads, and accepts the loss of the only copy if the PVC allows that.
    *
    * <p>The two options are never combined. An unknown owner may have other replicas that are merely
    * stopped, so its last pod must not count as a workload with a single replica.
    */
   private Decision mayReplace(Claim claim, Consent consent) {
-    // If RBAC forbids listing CSINodes, decide without them. Another replica then counts as working
-    // even if its node reports a failure of the storage backend.
-    var policy =
-        ReplacementPolicy.after(consent.minAge(), consent.statuses()).allowingForbiddenCsiNodes();
+    var policy = ReplacementPolicy.after(consent.minAge(), consent.statuses());
     if (!requiresHeartbeat) {
       policy = policy.allowingMissingHeartbeat();
     }
-    ReplacementPolicy withAnyOwner = policy.withReplicaOwners(kind -> true);
-    Decision decision = health.mayReplace(claim.namespace(), claim.name(), withAnyOwner);
-    if (decision.reason() == Reason.ONLY_COPY || decision.reason() == Reason.UNKNOWN_WORKLOAD) {
-      return health.mayReplace(claim.namespace(), claim.name(), policy.allowingOnlyCopy());
+    Decision decision = decide(claim, policy.withReplicaOwners(kind -> true));
+    if (decision.reason() != Reason.ONLY_COPY && decision.reason() != Reason.UNKNOWN_WORKLOAD) {
+      return decision;
     }
-    return decision;
+    if (consent.allowsOnlyCopy()) {
+      return decide(claim, policy.allowingOnlyCopy());
+    }
+    return withHintOnOnlyCopy(decide(claim, policy));
+  }
+
+  private Decision decide(Claim claim, ReplacementPolicy policy) {
+    return health.mayReplace(claim.namespace(), claim.name(), policy);
+  }
+
+  private static Decision withHintOnOnlyCopy(Decision decision) {
+    if (decision.reason() != Reason.ONLY_COPY) {
+      return decision;
+    }
+    return decision.withMessage(
+        "%s; to let a single replica restart without its data, give the PVC the annotation %s: \"true\""
+            .formatted(decision.message(), Remediator.REPLACE_ONLY_COPY));
   }
 }

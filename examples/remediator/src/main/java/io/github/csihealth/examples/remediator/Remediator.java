@@ -56,6 +56,9 @@ final class Remediator implements Reconciler<PersistentVolume> {
    */
   static final String REPLACE_ON = "csihealth.github.io/replace-on";
 
+  /** PVC annotation: if {@code true}, also replace the volume if there is no other replica. */
+  static final String REPLACE_ONLY_COPY = "csihealth.github.io/replace-only-copy";
+
   /** PV annotation that {@link VolumeReplacer} writes during a replacement: the old PVC as JSON. */
   static final String CLAIM = "csihealth.github.io/claim";
 
@@ -98,7 +101,9 @@ final class Remediator implements Reconciler<PersistentVolume> {
   static Remediator of(
       KubernetesClient client, HealthWatcher health, Flags flags, Duration resync) {
     var events = new Events(client, flags.isDryRun());
-    var preflight = new Preflight(health, events, flags.heartbeats().isRequired());
+    // A dry run that names no monitor shows what would happen if one confirmed each failure.
+    boolean requiresHeartbeat = !flags.heartbeats().trustsNothing();
+    var preflight = new Preflight(health, events, requiresHeartbeat);
     return new Remediator(health, preflight::check, events, resync);
   }
 

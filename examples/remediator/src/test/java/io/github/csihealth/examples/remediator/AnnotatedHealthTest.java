@@ -25,7 +25,13 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 class AnnotatedHealthTest {
   private static final Map<String, String> CONSENT_TO_DEGRADED =
-      Map.of(Remediator.REPLACE_AFTER, "5m", Remediator.REPLACE_ON, "Degraded");
+      Map.of(
+          Remediator.REPLACE_AFTER,
+          "5m",
+          Remediator.REPLACE_ON,
+          "Degraded",
+          Remediator.REPLACE_ONLY_COPY,
+          "true");
 
   @AutoClose private final RemediatorFixture remediator = new RemediatorFixture();
   private final Database database = remediator.database();

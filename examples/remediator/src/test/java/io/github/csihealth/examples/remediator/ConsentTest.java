@@ -28,7 +28,21 @@ class ConsentTest {
   @Test
   void withoutReplaceOnOnlyInaccessibleCounts() {
     assertThat(Consent.of(Map.of(Remediator.REPLACE_AFTER, "5m")))
-        .contains(new Consent(Set.of(INACCESSIBLE), Duration.ofMinutes(5)));
+        .contains(
+            new Consent(Set.of(INACCESSIBLE), Duration.ofMinutes(5), /* allowsOnlyCopy= */ false));
+  }
+
+  @Test
+  void replaceOnlyCopyIsTrueOrFalse() {
+    assertThat(consentToOnlyCopy("true").allowsOnlyCopy()).isTrue();
+    assertThat(consentToOnlyCopy("false").allowsOnlyCopy()).isFalse();
+    assertThatThrownBy(() -> consentToOnlyCopy("yes"))
+        .hasMessage("csihealth.github.io/replace-only-copy must be true or false, not \"yes\"");
+  }
+
+  private static Consent consentToOnlyCopy(String value) {
+    return Consent.of(Map.of(Remediator.REPLACE_AFTER, "5m", Remediator.REPLACE_ONLY_COPY, value))
+        .orElseThrow();
   }
 
   @Test

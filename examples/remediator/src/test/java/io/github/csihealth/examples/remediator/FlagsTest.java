@@ -10,25 +10,54 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FlagsTest {
-  private static final HeartbeatPolicy DEFAULT_HEARTBEATS =
-      new HeartbeatPolicy(Set.of(), /* isRequired= */ false);
-
   @Test
-  void itIsADryRunUnlessActIsTheLastMode() {
+  void itIsADryRunUnlessActIsTheOnlyMode() {
+    var trustingNothing = new HeartbeatPolicy(Set.of(), Set.of());
     assertThat(Flags.parse())
-        .isEqualTo(new Flags(/* isDryRun= */ true, Duration.ofMinutes(10), DEFAULT_HEARTBEATS));
-    assertThat(Flags.parse("--act", "--settle-time=1h30m"))
-        .isEqualTo(new Flags(/* isDryRun= */ false, Duration.ofMinutes(90), DEFAULT_HEARTBEATS));
+        .isEqualTo(new Flags(/* isDryRun= */ true, Duration.ofMinutes(10), trustingNothing));
+    assertThat(Flags.parse("--act", "--settle-time=1h30m", "--heartbeat-namespace=a"))
+        .isEqualTo(
+            new Flags(
+                /* isDryRun= */ false,
+                Duration.ofMinutes(90),
+                new HeartbeatPolicy(Set.of("a"), Set.of())));
     assertThat(Flags.parse("--settle-time", "30s", "--act", "--dry-run"))
-        .isEqualTo(new Flags(/* isDryRun= */ true, Duration.ofSeconds(30), DEFAULT_HEARTBEATS));
+        .isEqualTo(new Flags(/* isDryRun= */ true, Duration.ofSeconds(30), trustingNothing));
   }
 
   @Test
   void severalNamespacesCanBeTrusted() {
     var flags =
         Flags.parse("--heartbeat-namespace=a", "--require-heartbeat", "--heartbeat-namespace", "b");
-    assertThat(flags.heartbeats())
-        .isEqualTo(new HeartbeatPolicy(Set.of("a", "b"), /* isRequired= */ true));
+    assertThat(flags.heartbeats()).isEqualTo(new HeartbeatPolicy(Set.of("a", "b"), Set.of()));
+  }
+
+  @Test
+  void severalDriversCanBeTrustedWithoutAHeartbeat() {
+    var flags =
+        Flags.parse("--act", "--trust-without-heartbeat=a.io", "--trust-without-heartbeat", "b.io");
+    assertThat(flags.heartbeats()).isEqualTo(new HeartbeatPolicy(Set.of(), Set.of("a.io", "b.io")));
+  }
+
+  @Test
+  void requireHeartbeatNeedsANamespaceInADryRunToo() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Flags.parse("--require-heartbeat"))
+        .withMessageContaining("--heartbeat-namespace");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--act",
+        "--trust-without-heartbeat",
+        "--trust-without-heartbeat=a,b",
+        "--trust-without-heartbeat=a --heartbeat-namespace=b --require-heartbeat"
+      })
+  void missingInvalidOrContradictoryTrustIsRejected(String flags) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Flags.parse(flags.split(" ")))
+        .withMessageContaining("--trust-without-heartbeat");
   }
 
   @ParameterizedTest
@@ -57,6 +86,11 @@ class FlagsTest {
   void theUsageNamesEachFlag() {
     assertThat(Flags.USAGE)
         .contains(
-            "--act", "--dry-run", "--settle-time", "--heartbeat-namespace", "--require-heartbeat");
+            "--act",
+            "--dry-run",
+            "--settle-time",
+            "--heartbeat-namespace",
+            "--require-heartbeat",
+            "--trust-without-heartbeat");
   }
 }

@@ -70,11 +70,12 @@ class OtherOperatorsTest {
 
   @ParameterizedTest
   @CsvSource({
-    // Ready peers, first Event
-    "0, NotReplacingVolume",
-    "1, ReplacingVolume"
+    // Ready peers, whether RBAC allows listing CSINodes, first Event
+    "0, true,  NotReplacingVolume",
+    "1, true,  ReplacingVolume",
+    "1, false, NotReplacingVolume"
   })
-  void thePodOfAnotherOperatorNeedsAWorkingPeer(int peers, String event) {
+  void thePodOfAnotherOperatorNeedsAWorkingPeer(int peers, boolean mayListCsiNodes, String event) {
     for (int i = 0; i <= peers; i++) {
       database.start("db-" + i, CONSENT);
       var pod = remediator.client().pods().inNamespace("shop").withName("db-" + i);
@@ -91,15 +92,15 @@ class OtherOperatorsTest {
               .build());
       remediator.markPodReady("db-" + i);
     }
-    forbidListingCsiNodes();
+    if (!mayListCsiNodes) {
+      forbidListingCsiNodes();
+    }
     database.failDisk("db-0", HOUR);
     remediator.startActing();
     database.runClusterUntil(() -> !database.eventReasons().isEmpty());
     assertThat(database.eventReasons()).first().isEqualTo(event);
-    server.clearFaults(); // An unused fault would cause a warning when the server closes.
   }
 
-  /** The permission to list CSINodes is optional for the remediator. */
   private void forbidListingCsiNodes() {
     server.failNext(
         Integer.MAX_VALUE,

@@ -12,8 +12,14 @@ import java.util.Map;
 
 /** The remediator, an in-memory API server, and the {@link Database}s on it. */
 final class RemediatorFixture implements AutoCloseable {
-  /** The annotation by which a PVC opts in to being replaced after five minutes. */
-  static final Map<String, String> CONSENT = Map.of(Remediator.REPLACE_AFTER, "5m");
+  /**
+   * The annotations by which the PVC of a single pod opts in to being replaced after five minutes.
+   */
+  static final Map<String, String> CONSENT =
+      Map.of(Remediator.REPLACE_AFTER, "5m", Remediator.REPLACE_ONLY_COPY, "true");
+
+  /** The flag for the tests that store the health themselves, and run no monitor. */
+  static final String WITHOUT_HEARTBEAT = "--trust-without-heartbeat=" + Database.DRIVER;
 
   static final Duration HOUR = Duration.ofHours(1);
   static final Duration SHORT_RESYNC = Duration.ofMillis(20);
@@ -39,17 +45,22 @@ final class RemediatorFixture implements AutoCloseable {
   }
 
   void startActing() {
-    start(SHORT_RESYNC, "--act", "--settle-time=0s");
+    start(SHORT_RESYNC, "--act", "--settle-time=0s", WITHOUT_HEARTBEAT);
   }
 
   void startActing(InstantSource clock) {
     running =
         RunningRemediator.start(
-            Clients.withoutRetries(server), clock, SHORT_RESYNC, "--act", "--settle-time=0s");
+            Clients.withoutRetries(server),
+            clock,
+            SHORT_RESYNC,
+            "--act",
+            "--settle-time=0s",
+            WITHOUT_HEARTBEAT);
   }
 
   void startDryRun() {
-    start(SHORT_RESYNC, "--dry-run", "--settle-time=0s");
+    start(SHORT_RESYNC, "--settle-time=0s");
   }
 
   void start(Duration resync, String... flags) {

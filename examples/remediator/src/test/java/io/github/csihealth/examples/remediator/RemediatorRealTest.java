@@ -64,12 +64,14 @@ class RemediatorRealTest {
   }
 
   private void startRemediator(String flag) {
+    String driver = database.volume(database.volumeName("db-0")).getSpec().getCsi().getDriver();
     operator =
         RunningRemediator.start(
             Clients.of(kubeconfig),
             InstantSource.system(),
             /* resync= */ Duration.ofMillis(200),
             "--act",
+            "--trust-without-heartbeat=" + driver,
             flag);
   }
 

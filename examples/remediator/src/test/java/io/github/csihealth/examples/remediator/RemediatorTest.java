@@ -53,7 +53,7 @@ class RemediatorTest {
    */
   @Test
   void aReplacementInFormat3IsFinished() {
-    database.start("db-0", Map.of("csihealth.github.io/replace-after", "5m"));
+    database.start("db-0", CONSENT);
     var old = database.claim("db-0");
     database.failDisk("db-0", HOUR);
     remediator.retainAndAnnotateVolume(
@@ -89,6 +89,7 @@ class RemediatorTest {
         Map.of(
             "csihealth.github.io/replace-after", "5m",
             "csihealth.github.io/replace-on", "Degraded"));
+    database.annotate("db-1", Map.of(Remediator.REPLACE_ONLY_COPY, "true")); // It has no replica.
     database.failDisk("db-1", HOUR);
     remediator.startActing();
     database.runClusterUntil(() -> !database.eventReasons().isEmpty());

@@ -1,6 +1,7 @@
 package io.github.csihealth.examples.remediator;
 
 import static io.github.csihealth.examples.remediator.RemediatorFixture.CONSENT;
+import static io.github.csihealth.examples.remediator.RemediatorFixture.WITHOUT_HEARTBEAT;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +15,7 @@ import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.runtime.HealthWatcher;
 import io.github.csihealth.testkit.ManualClock;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
+import io.github.csihealth.testkit.apiserver.FakeCluster;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
@@ -46,7 +48,7 @@ class SafetyChecksTest {
   @Test
   void aVolumeIsReplacedOnceItHasFailedForReplaceAfter() throws Exception {
     startFailedDatabase("db-0", CONSENT, INACCESSIBLE);
-    startRemediator("--act", "--settle-time=0s");
+    startRemediator("--act", WITHOUT_HEARTBEAT, "--settle-time=0s");
 
     clock.advance(Duration.ofMinutes(4).plusSeconds(59));
     reconcile("db-0");
@@ -68,7 +70,7 @@ class SafetyChecksTest {
     startFailedDatabase("db-0", CONSENT, INACCESSIBLE);
     database.start("db-1", Map.of()); // It may just have recovered from an outage.
     clock.advance(Duration.ofHours(1));
-    startRemediator(flags.split(" "));
+    startRemediator((flags + " " + WITHOUT_HEARTBEAT).split(" "));
     reconcile("db-0");
 
     clock.advance(Duration.ofSeconds(seconds - 1));
@@ -83,7 +85,7 @@ class SafetyChecksTest {
   @Test
   void aLongWaitEndsAtTheNextResync() throws Exception {
     startFailedDatabase("db-0", CONSENT, INACCESSIBLE);
-    startRemediator("--act", "--settle-time=0s");
+    startRemediator("--act", WITHOUT_HEARTBEAT, "--settle-time=0s");
     assertThat(reconcile("db-0")).isEqualTo(RESYNC);
 
     clock.advance(Duration.ofMinutes(4).plusSeconds(50));
@@ -108,7 +110,7 @@ class SafetyChecksTest {
       database.annotate("db-0", Map.of(Remediator.REPLACE_ON, replaceOn));
     }
     clock.advance(Duration.ofHours(1));
-    startRemediator("--act", "--settle-time=0s");
+    startRemediator("--act", WITHOUT_HEARTBEAT, "--settle-time=0s");
 
     reconcile("db-0");
     assertThat(database.eventReasons().contains("ReplacingVolume")).isEqualTo(isReplaced);
@@ -118,12 +120,15 @@ class SafetyChecksTest {
   @CsvSource({
     // flags, reason of the Event
     "--dry-run, DryRun",
-    "--act --require-heartbeat, NotReplacingVolume"
+    "--dry-run --heartbeat-namespace=storage, NotReplacingVolume",
+    "--act --heartbeat-namespace=storage, NotReplacingVolume",
+    "--act --heartbeat-namespace=storage --require-heartbeat, NotReplacingVolume",
+    "--act --trust-without-heartbeat=other.example.com, NotReplacingVolume"
   })
   void aDryRunOrAMissingHeartbeatChangesNoPv(String flags, String event) throws Exception {
     startFailedDatabase("db-0", CONSENT, INACCESSIBLE);
     clock.advance(Duration.ofHours(1));
-    startRemediator((flags + " --settle-time=0s --heartbeat-namespace=storage").split(" "));
+    startRemediator((flags + " --settle-time=0s").split(" "));
     server.clearRequests();
 
     reconcile("db-0");
@@ -131,11 +136,56 @@ class SafetyChecksTest {
     assertThat(server.requestCount("update", "persistentvolumes", "")).isZero();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    // replicas, replace-only-copy, reason of the last Event
+    "2, false, ReplacingVolume",
+    "1, false, NotReplacingVolume",
+    "1, true,  ReplacingVolume"
+  })
+  void aConfirmedFailureOfTheOnlyReplicaNeedsItsOwnConsent(
+      int replicas, boolean allowsOnlyCopy, String event) throws Exception {
+    var cluster = FakeCluster.on(server).runStatefulSets().bindNewClaims().readyNewPods();
+    server.create(
+        """
+        {"kind": "StatefulSet", "metadata": {"namespace": "shop", "name": "db"},
+         "spec": {"replicas": %s, "volumeClaimTemplates": [{
+           "metadata": {"name": "data", "annotations":
+             {"csihealth.github.io/replace-after": "0s", "csihealth.github.io/replace-only-copy": "%s"}},
+           "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}]}}
+        """
+            .formatted(replicas, allowsOnlyCopy));
+    cluster.sync().sync().sync();
+    clock.advance(Duration.ofHours(1));
+    cluster.monitor().report("shop", "data-db-0", INACCESSIBLE, "Offline");
+    startRemediator("--act", "--heartbeat-namespace=storage", "--settle-time=0s");
+
+    reconcile("db-0");
+    clock.advance(Duration.ofMinutes(2)); // The monitor polls, and renews its heartbeat.
+    cluster.sync();
+    reconcile("db-0");
+    assertThat(database.eventReasons()).endsWith(event);
+    assertThat(database.hasEventSaying("annotation csihealth.github.io/replace-only-copy"))
+        .isEqualTo(event.equals("NotReplacingVolume"));
+  }
+
+  @Test
+  void theVolumeOfAPodWithoutAnOwnerIsAnOnlyCopy() throws Exception {
+    startFailedDatabase("db-0", Map.of(Remediator.REPLACE_AFTER, "5m"), INACCESSIBLE);
+    clock.advance(Duration.ofHours(1));
+    startRemediator("--act", WITHOUT_HEARTBEAT, "--settle-time=0s");
+
+    reconcile("db-0");
+    assertThat(database.eventReasons()).containsExactly("NotReplacingVolume");
+    assertThat(database.hasEventSaying("annotation csihealth.github.io/replace-only-copy"))
+        .isTrue();
+  }
+
   @Test
   void aReplacementDoesNotBeginWithoutItsEvent() throws Exception {
     startFailedDatabase("db-0", CONSENT, INACCESSIBLE);
     clock.advance(Duration.ofHours(1));
-    startRemediator("--act", "--settle-time=0s");
+    startRemediator("--act", WITHOUT_HEARTBEAT, "--settle-time=0s");
     server.clearRequests();
     server.failNext(1, ApiRequest.matching("create", "events", ""), Fault.status(400, "Denied"));
 
@@ -152,7 +202,7 @@ class SafetyChecksTest {
     Claim before = server.claim("shop", "data-db-0");
     database.annotate("db-0", Map.of(Remediator.REPLACE_AFTER, "24h"));
     clock.advance(Duration.ofHours(1));
-    startRemediator("--act", "--settle-time=0s");
+    startRemediator("--act", WITHOUT_HEARTBEAT, "--settle-time=0s");
 
     Decision decision =
         new Preflight(
@@ -166,7 +216,7 @@ class SafetyChecksTest {
   @ParameterizedTest
   @CsvSource({"shop,", ", data-db-0"})
   void aPvWhoseClaimRefLacksAFieldIsIgnored(String namespace, String name) throws Exception {
-    startRemediator("--act");
+    startRemediator("--act", WITHOUT_HEARTBEAT);
     PersistentVolume volume =
         new PersistentVolumeBuilder()
             .withNewMetadata()

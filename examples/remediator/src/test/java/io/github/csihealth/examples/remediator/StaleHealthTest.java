@@ -3,6 +3,7 @@ package io.github.csihealth.examples.remediator;
 import static io.github.csihealth.examples.remediator.RemediatorFixture.CONSENT;
 import static io.github.csihealth.examples.remediator.RemediatorFixture.HOUR;
 import static io.github.csihealth.examples.remediator.RemediatorFixture.SHORT_RESYNC;
+import static io.github.csihealth.examples.remediator.RemediatorFixture.WITHOUT_HEARTBEAT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,10 +34,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class StaleHealthTest {
 
-  private static final String DEFAULT_FLAGS = "--act --settle-time=0s";
-  private static final String TRUSTING_STORAGE =
-      DEFAULT_FLAGS + " --heartbeat-namespace=storage --heartbeat-namespace=other";
-  private static final String REQUIRING_HEARTBEAT = TRUSTING_STORAGE + " --require-heartbeat";
+  private static final String TRUSTING_DRIVER = "--act --settle-time=0s " + WITHOUT_HEARTBEAT;
+  private static final String REQUIRING_HEARTBEAT =
+      "--act --settle-time=0s --heartbeat-namespace=storage --heartbeat-namespace=other";
+  private static final String TRUSTING_STORAGE_AND_DRIVER =
+      REQUIRING_HEARTBEAT + " " + WITHOUT_HEARTBEAT;
   private static final Predicate<ApiRequest> LIST_LEASES =
       ApiRequest.matching("list", "leases", "");
 
@@ -61,7 +63,7 @@ class StaleHealthTest {
   @Test
   void aDeadMonitorBlocksUntilItIsBackWithoutWaitingForTheResync() throws Exception {
     deadMonitorIn("storage").poll(Monitor.FAILED, handle);
-    remediator.start(/* resync= */ HOUR, DEFAULT_FLAGS.split(" "));
+    remediator.start(/* resync= */ HOUR, TRUSTING_DRIVER.split(" "));
     assertIsBlocked(STALE);
     monitor.poll(Monitor.FAILED, handle);
     remediator.awaitEvent("VolumeReplaced");
@@ -71,7 +73,7 @@ class StaleHealthTest {
   @ValueSource(booleans = {true, false})
   void aMonitorThatJustDiedBlocksBeforeItsLeaseExpires(boolean isRequired) throws Exception {
     monitor.poll(Monitor.FAILED, handle);
-    startWith(isRequired ? REQUIRING_HEARTBEAT : DEFAULT_FLAGS);
+    startWith(isRequired ? REQUIRING_HEARTBEAT : TRUSTING_DRIVER);
     assertIsBlocked(AWAITS_HEARTBEAT);
     monitor.poll(Monitor.FAILED, handle);
     remediator.awaitEvent("VolumeReplaced");
@@ -94,14 +96,14 @@ class StaleHealthTest {
   void aTenantCannotVouchForADeadMonitor(boolean hasTrustedNamespace) throws Exception {
     deadMonitorIn("storage").poll(Monitor.FAILED, handle);
     liveMonitorIn("shop").poll(Monitor.FAILED, handle);
-    startWith(hasTrustedNamespace ? TRUSTING_STORAGE : DEFAULT_FLAGS);
+    startWith(hasTrustedNamespace ? TRUSTING_STORAGE_AND_DRIVER : TRUSTING_DRIVER);
     assertIsBlocked(STALE);
   }
 
   @Test
-  void withoutATrustedHeartbeatItActsAndATenantCannotBlock() throws Exception {
+  void aTenantCannotBlockADriverThatNeedsNoHeartbeat() throws Exception {
     deadMonitorIn("shop").poll(Monitor.FAILED, handle);
-    startWith(TRUSTING_STORAGE);
+    startWith(TRUSTING_STORAGE_AND_DRIVER);
     remediator.awaitEvent("VolumeReplaced");
   }
 
@@ -109,7 +111,7 @@ class StaleHealthTest {
   void aRequiredHeartbeatMustComeFromATrustedNamespace() throws Exception {
     liveMonitorIn("shop").poll(Monitor.FAILED, handle);
     startWith(REQUIRING_HEARTBEAT);
-    assertIsBlocked("--require-heartbeat");
+    assertIsBlocked("--trust-without-heartbeat");
     monitor.poll(Monitor.FAILED, handle);
     remediator.awaitEvent("VolumeReplaced");
   }
@@ -121,7 +123,7 @@ class StaleHealthTest {
     PrintStream stderr = System.err;
     System.setErr(new PrintStream(log, true, UTF_8));
     try {
-      startWith(DEFAULT_FLAGS);
+      startWith(TRUSTING_DRIVER);
       remediator.awaitEvent("VolumeReplaced");
     } finally {
       System.setErr(stderr);
@@ -141,7 +143,7 @@ class StaleHealthTest {
   @ValueSource(ints = {404, 500})
   void unreadableLeasesBlock(int code) throws Exception {
     server.failNext(Integer.MAX_VALUE, LIST_LEASES, Fault.status(code, "Failed"));
-    startWith(DEFAULT_FLAGS);
+    startWith(TRUSTING_DRIVER);
     assertIsBlocked("cannot be read");
   }
 

@@ -108,13 +108,18 @@ class UserStoriesTest {
     FakeDriver localDriver = driver.named(Database.DRIVER);
     try (var client = Clients.of(cluster.kubeconfig())) {
       var database = new Database(client);
-      database.start("db-0", Map.of(Remediator.REPLACE_AFTER, "5m"));
+      database.start("db-0", RemediatorFixture.CONSENT);
       String failed = database.volumeName("db-0");
 
       localDriver.setHealth(database.volumeHandle("db-0"), entry(INACCESSIBLE, "DiskFailure", ""));
       healthMonitorPolls(localDriver, NOW.minus(Duration.ofMinutes(6)));
       var remediator =
-          RunningRemediator.start(cluster, Duration.ofMillis(20), "--act", "--settle-time=0s");
+          RunningRemediator.start(
+              cluster,
+              Duration.ofMillis(20),
+              "--act",
+              "--settle-time=0s",
+              RemediatorFixture.WITHOUT_HEARTBEAT);
       database.runClusterUntil(() -> database.eventReasons().contains("VolumeReplaced"));
       remediator.stop();
 
