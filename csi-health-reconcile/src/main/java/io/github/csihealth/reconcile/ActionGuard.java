@@ -75,8 +75,8 @@ public final class ActionGuard {
   /**
    * Returns a decision that is safe if the PVC has provably and continuously had one of the
    * statuses for {@code minAge}. Otherwise its reason is {@code NOT_FAILED}, {@code TOO_EARLY} or
-   * {@code UNPROVEN}. It does not check for an outage, or that the health is {@linkplain Freshness
-   * fresh}.
+   * {@code UNPROVEN}, or {@code STALE} if the monitor has only inferred that the volume was
+   * deleted. It does not check for an outage, or that the health is {@linkplain Freshness fresh}.
    *
    * <p>The age of a csi-addons report restarts after a gap of more than 5 minutes between its
    * checks. A report that is already on a PVC when the guard first observes it counts from the

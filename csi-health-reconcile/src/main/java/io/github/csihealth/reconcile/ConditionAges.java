@@ -50,7 +50,7 @@ import java.util.Optional;
 @SuppressWarnings("exports") // Users need not have the annotation.
 public final class ConditionAges {
 
-  private final ClaimAges ages = new ClaimAges();
+  private final ClaimAges ages = new ClaimAges(/* isCounted= */ _ -> true);
 
   /** Creates a tracker that has observed no PVC yet. */
   public ConditionAges() {}

@@ -108,7 +108,7 @@ public record Decision(
 
     /**
      * The health is not {@linkplain Freshness fresh}, or the monitor has not confirmed the failure
-     * since it reached the minimum age.
+     * since it reached the minimum age, or has only inferred that the volume was deleted.
      */
     STALE,
 

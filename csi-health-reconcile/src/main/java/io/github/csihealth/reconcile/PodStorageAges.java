@@ -46,7 +46,7 @@ public final class PodStorageAges {
   /** What any other source reports about a volume. */
   private record VolumePart(String volume, Source source) implements Part {}
 
-  private final AgeStore<Part> ages = new AgeStore<>();
+  private final AgeStore<Part> ages = new AgeStore<>(/* isCounted= */ _ -> true);
 
   /** Creates a tracker that has observed no pod yet. */
   public PodStorageAges() {}

@@ -13,6 +13,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,13 @@ public final class AgeStore<P> {
 
   /** The last observations by UID and part, only for parts with conditions. */
   private final Map<String, Map<P, Observation>> observations = new ConcurrentHashMap<>();
+
+  private final Predicate<VolumeHealthCondition> isCounted;
+
+  /** Creates a store in which only the conditions that pass the test give their status an age. */
+  public AgeStore(Predicate<VolumeHealthCondition> isCounted) {
+    this.isCounted = isCounted;
+  }
 
   /**
    * Records the unhealthy parts of an object, and returns since when each has had its statuses. An
@@ -78,7 +86,7 @@ public final class AgeStore<P> {
     return observations.getOrDefault(uid, Map.of()).get(part);
   }
 
-  private static Observation next(
+  private Observation next(
       @Nullable Observation before,
       VolumeHealthStatus health,
       boolean mayBeCopied,
@@ -91,7 +99,9 @@ public final class AgeStore<P> {
     }
     var starts = new EnumMap<VolumeHealthStatusType, Instant>(VolumeHealthStatusType.class);
     for (VolumeHealthCondition condition : health.conditions()) {
-      starts.put(condition.status(), inherited.getOrDefault(condition.status(), newStart));
+      if (isCounted.test(condition)) {
+        starts.put(condition.status(), inherited.getOrDefault(condition.status(), newStart));
+      }
     }
     return new Observation(health, starts, mayBeCopied);
   }

@@ -4,12 +4,14 @@ import static io.github.csihealth.reconcile.internal.safety.TransitionTimes.late
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPlace;
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.internal.safety.AgeStore.Observation;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Tracks since when PVCs have had each health status, by the rules that {@code ConditionAges}
@@ -21,7 +23,14 @@ public final class ClaimAges {
     WHOLE_CLAIM
   }
 
-  private final AgeStore<Part> ages = new AgeStore<>();
+  private final Predicate<VolumeHealthCondition> isCounted;
+  private final AgeStore<Part> ages;
+
+  /** Creates a tracker in which only the conditions that pass the test give their status an age. */
+  public ClaimAges(Predicate<VolumeHealthCondition> isCounted) {
+    this.isCounted = isCounted;
+    ages = new AgeStore<>(isCounted);
+  }
 
   public void observe(Claim claim, Instant now, Delivery delivery) {
     // vSphere's health is in annotations, which a restore can apply even to an existing PVC.
@@ -35,13 +44,19 @@ public final class ClaimAges {
     ages.forget(claim.uid());
   }
 
+  /** Whether the PVC has this status in a condition that counts. */
+  boolean has(Claim claim, VolumeHealthStatusType status) {
+    return claim.health().conditions().stream()
+        .anyMatch(condition -> condition.status() == status && isCounted.test(condition));
+  }
+
   /**
    * Returns since when the PVC has had the status; empty if it lacks the status, or that has not
    * been observed. The given version of the PVC need not be the last observed one.
    */
   public Optional<Instant> since(Claim claim, VolumeHealthStatusType status) {
     Observation last = ages.lastObservation(claim.uid(), Part.WHOLE_CLAIM);
-    if (!claim.health().has(status) || last == null) {
+    if (!has(claim, status) || last == null) {
       return Optional.empty();
     }
     Instant start = last.starts().get(status);

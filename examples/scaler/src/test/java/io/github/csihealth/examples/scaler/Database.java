@@ -111,8 +111,15 @@ record Database(KubernetesClient client, String namespace) {
 
   /** Stores what a driver has reported since this time. Without a status, the PVC is healthy. */
   void report(String claim, Instant since, VolumeHealthStatusType... statuses) {
-    var conditions =
-        Stream.of(statuses).map(status -> new VolumeHealthCondition(status, "Reason", "")).toList();
+    store(
+        claim,
+        since,
+        Stream.of(statuses)
+            .map(status -> new VolumeHealthCondition(status, "Reason", ""))
+            .toList());
+  }
+
+  void store(String claim, Instant since, List<VolumeHealthCondition> conditions) {
     client
         .persistentVolumeClaims()
         .inNamespace(namespace)

@@ -6,6 +6,7 @@ import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.testkit.ManualClock;
 import java.time.Duration;
@@ -380,6 +381,19 @@ class ScalerTest {
     loops.add(Scaler.start(client, clock, clock.scheduler(), /* isDryRun= */ true));
     makeInaccessibleForElevenMinutes("data-db-1");
     assertReplicasAndEvents(2, "DryRun");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // message of the condition, expected replicas, expected Event
+    "The driver no longer finds the volume. Check whether it was deleted on the storage backend, 2, NotScalingDown",
+    "The array has no such volume, 0, ScaledDown"
+  })
+  void aDeletionStopsADatabaseOnlyIfTheDriverReportsIt(String message, int replicas, String event) {
+    var notFound = new VolumeHealthCondition(INACCESSIBLE, "VolumeNotFound", message);
+    database.store("data-db-1", clock.instant(), List.of(notFound));
+    clock.advance(Duration.ofMinutes(11));
+    assertReplicasAndEvents(replicas, event);
   }
 
   @Test
