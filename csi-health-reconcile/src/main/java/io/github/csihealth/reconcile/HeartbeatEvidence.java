@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** What the heartbeats of a snapshot prove about the PVCs of a view. */
 final class HeartbeatEvidence {
@@ -132,11 +133,13 @@ final class HeartbeatEvidence {
   }
 
   /**
-   * Whether a monitor whose heartbeat covers the PVC has found a working volume since this time.
+   * Whether a monitor whose trusted heartbeat covers the PVC has found a working volume since this
+   * time.
    */
   boolean hasFoundWorkingVolumeSince(Claim claim, Instant time) {
-    return vouchingFor(claim).stream()
-        .anyMatch(each -> each.lease().contact().last().isAfter(time));
+    return !trustedNamespaces.isEmpty()
+        && vouchingFor(claim).stream()
+            .anyMatch(each -> each.lease().contact().last().isAfter(time));
   }
 
   /**
@@ -153,17 +156,24 @@ final class HeartbeatEvidence {
 
   /**
    * The latest period in which a monitor could not check the volume of this PVC. A PVC that is
-   * stale because it is new, has just changed or is not selected has none.
+   * stale because it is new, has just changed or is not selected has none. If no namespace is
+   * trusted, each heartbeat has its own period, so that a forged one cannot hide that of the real
+   * monitor.
    *
    * @param assumedStart the start to use if the PVC is stale and a heartbeat does not say since
    *     when
    */
-  Optional<Period> stalePeriod(Claim claim, Instant assumedStart) {
+  List<Period> stalePeriods(Claim claim, Instant assumedStart) {
     boolean isStale = isStale(claim);
-    return ofDriver(claim).stream()
-        .map(each -> isStale ? gapWhileStale(each, claim, assumedStart) : endedGap(each, claim))
-        .flatMap(Optional::stream)
-        .max(Comparator.comparing(Period::end).thenComparing(Period::start));
+    Stream<Period> gaps =
+        ofDriver(claim).stream()
+            .map(each -> isStale ? gapWhileStale(each, claim, assumedStart) : endedGap(each, claim))
+            .flatMap(Optional::stream);
+    if (trustedNamespaces.isEmpty()) {
+      return gaps.toList();
+    }
+    return gaps.max(Comparator.comparing(Period::end).thenComparing(Period::start)).stream()
+        .toList();
   }
 
   /**

@@ -28,7 +28,7 @@ record OutageChecks(ReplacementInputs inputs) {
   /** Objects to an outage that the watched PVCs alone prove, so that no list is requested. */
   Optional<Decision> objectionToObviousOutage() {
     var domains = new FailureDomains(inputs.claims()::nodeOf, /* pods= */ List.of());
-    var context = new OutageRule.Context(domains, /* stalePeriod= */ peer -> Optional.empty());
+    var context = new OutageRule.Context(domains, /* stalePeriods= */ peer -> List.of());
     Optional<Decision> outage = outageIn(context);
     if (outage.isPresent() && areFailuresFewEnoughForOnePod()) {
       return Optional.empty(); // A later stage decides, with the list of pods.
@@ -79,7 +79,7 @@ record OutageChecks(ReplacementInputs inputs) {
     Instant assumedStart = inputs.failedSince(); // If no heartbeat says when a peer became stale.
     var context =
         new OutageRule.Context(
-            domains, peer -> inputs.heartbeats().stalePeriod(peer, assumedStart));
+            domains, peer -> inputs.heartbeats().stalePeriods(peer, assumedStart));
     return objectionWithoutWorkingPeer(domains).or(() -> outageIn(context));
   }
 
@@ -139,7 +139,8 @@ record OutageChecks(ReplacementInputs inputs) {
             """
             The other volumes of the driver are in namespaces that are not watched, and no \
             heartbeat shows that one works, so this may be a backend outage. Waiting until one \
-            does. If the monitor has no heartbeat, watch those namespaces too\
+            does, in a namespace that trustHeartbeatsIn names. If the monitor has no heartbeat, \
+            watch those namespaces too\
             """));
   }
 }

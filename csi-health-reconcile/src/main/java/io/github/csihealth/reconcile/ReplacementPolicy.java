@@ -108,8 +108,8 @@ public class ReplacementPolicy {
    * not say when its monitor last polled. A heartbeat that shows the health to be stale still
    * blocks the replacement.
    *
-   * <p>Name the namespace of your monitor in {@code trustHeartbeatsIn} too. Without a trusted
-   * namespace, a Lease from any namespace is read, so a forged one can hide an outage.
+   * <p>If {@code trustHeartbeatsIn} names no namespace, a Lease in any namespace can block a
+   * replacement, but none can rule out an outage.
    */
   public ReplacementPolicy allowingMissingHeartbeat() {
     return waiving(Waiver.HEARTBEAT);

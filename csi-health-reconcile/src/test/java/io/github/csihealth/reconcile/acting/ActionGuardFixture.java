@@ -24,7 +24,7 @@ final class ActionGuardFixture {
   /** Each volume is a failure domain of its own, and none is known to be stale. */
   private static final OutageRule.Context SEPARATE_VOLUMES =
       new OutageRule.Context(
-          new FailureDomains(claim -> Optional.empty(), List.of()), claim -> Optional.empty());
+          new FailureDomains(claim -> Optional.empty(), List.of()), claim -> List.of());
 
   private final ActionGuard guard = new ActionGuard();
   private final ObservedFailures failures;

@@ -261,6 +261,42 @@ class ReplacementDecisionEvidenceTest {
     assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, SAFE", "false, OUTAGE"})
+  void onlyATrustedHeartbeatShowsThatAnUnwatchedVolumeWorks(boolean isTrusted, Reason reason) {
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1}");
+    shop.remove(CLAIMS, "data-db-1");
+    shop.addTenants(1);
+    if (!isTrusted) {
+      shop.restartTrustingNoHeartbeat();
+    }
+    shop.restartWatchingOnly("shop");
+    fixture.usePolicy(POLICY.allowingOnlyCopy().allowingMissingHeartbeat());
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(reason);
+  }
+
+  @Test
+  void anUntrustedHeartbeatDoesNotHideAGapThatAnotherOneLists() {
+    fixture.addWorkingMajority();
+    shop.restartTrustingNoHeartbeat();
+    fixture.usePolicy(POLICY.allowingMissingHeartbeat());
+    shop.monitor.failCheckOf("t0");
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.OUTAGE);
+
+    // According to the forged Lease, t0 turned stale long after the failure, for another cause.
+    ObjectNode real = shop.heartbeat();
+    shop.remove(HEARTBEATS, real.at("/metadata/name").asText());
+    shop.passSeconds(2 * 3600);
+    shop.monitor.poll();
+    ObjectNode forged = shop.heartbeat().deepCopy();
+    forged.withObject("/metadata").put("namespace", "shop").put("name", "forged");
+    shop.put(HEARTBEATS, forged);
+    shop.put(HEARTBEATS, real);
+    fixture.pollAndExpect(Reason.OUTAGE);
+  }
+
   @Test
   void anotherLeaseDoesNotProveThePoll() {
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
