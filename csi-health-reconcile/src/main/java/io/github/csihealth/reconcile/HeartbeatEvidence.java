@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toSet;
 
 import com.google.common.collect.Comparators;
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementPolicy.Waiver;
@@ -23,6 +24,8 @@ import java.util.stream.Stream;
 
 /** What the heartbeats of a snapshot prove about the PVCs of a view. */
 final class HeartbeatEvidence {
+  private static final String VSPHERE_DRIVER = "csi.vsphere.vmware.com";
+
   /**
    * The heartbeats in the trusted namespaces. If no namespace is trusted, these are all heartbeats,
    * and {@link Freshness#of} lets them make a PVC stale, but never fresh.
@@ -108,8 +111,18 @@ final class HeartbeatEvidence {
               "The health is stale. If this lasts, check the health monitor of %s and the Leases with the label %s"
                   .formatted(claims.driverOf(claim), Heartbeat.LABEL)));
     }
-    if (freshness == Freshness.FRESH || mayLackHeartbeat(claim)) {
-      return Optional.empty();
+    if (freshness == Freshness.FRESH) {
+      return objectionToNodeReports(claim);
+    }
+    if (claim.place() == HealthPlace.ANNOTATION) {
+      return Optional.of(
+          Decisions.soon(
+              Reason.NO_HEARTBEAT,
+              "The health is in an annotation, which anyone who may edit the PVC can forge, so it counts only with a trusted heartbeat: "
+                  + whyNoHeartbeatIsTrusted()));
+    }
+    if (mayLackHeartbeat(claim)) {
+      return objectionToVsphereAnnotation(claim);
     }
     return Optional.of(
         Decisions.soon(
@@ -120,6 +133,37 @@ final class HeartbeatEvidence {
             ReplacementPolicy.allowingMissingHeartbeat\
             """
                 .formatted(whyNoHeartbeatIsTrusted())));
+  }
+
+  /**
+   * Objects if the failure of a fresh PVC is only in the annotations of csi-addons. The heartbeat
+   * covers what its own monitor has found, and says nothing about those.
+   */
+  private Optional<Decision> objectionToNodeReports(Claim claim) {
+    boolean hasMonitorFoundFailure = policy.statuses().stream().anyMatch(claim.health()::has);
+    if (hasMonitorFoundFailure || mayLackHeartbeat(claim)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Decisions.soon(
+            Reason.NO_HEARTBEAT,
+            """
+            Only the annotations of csi-addons report the failure, and no heartbeat covers them. \
+            If you trust everyone who may edit the PVC, set trustWithoutHeartbeat on the watcher, \
+            or ReplacementPolicy.allowingMissingHeartbeat\
+            """));
+  }
+
+  /** Objects if the health is in vSphere's annotation, but vSphere cannot have written it. */
+  private Optional<Decision> objectionToVsphereAnnotation(Claim claim) {
+    if (claim.place() == HealthPlace.VSPHERE && !claims.driverOf(claim).equals(VSPHERE_DRIVER)) {
+      return Optional.of(
+          Decisions.of(
+              Reason.UNPROVEN,
+              "The health is in vSphere's annotation, but the volume's driver is not %s. Remove the annotation"
+                  .formatted(VSPHERE_DRIVER)));
+    }
+    return Optional.empty();
   }
 
   private String whyNoHeartbeatIsTrusted() {

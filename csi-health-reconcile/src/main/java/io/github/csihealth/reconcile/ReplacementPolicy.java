@@ -106,7 +106,9 @@ public class ReplacementPolicy {
    *
    * <p>A heartbeat also counts as missing if RBAC does not let you list its Lease, or if it does
    * not say when its monitor last polled. A heartbeat that shows the health to be stale still
-   * blocks the replacement.
+   * blocks the replacement. Health in this library's annotation always needs a trusted heartbeat,
+   * because anyone who may edit the PVC can forge it. The same users can forge the annotations of
+   * vSphere and csi-addons, which this option accepts.
    *
    * <p>If {@code trustHeartbeatsIn} names no namespace, a Lease in any namespace can block a
    * replacement, but none can rule out an outage.

@@ -2,6 +2,8 @@ package io.github.csihealth.examples.remediator;
 
 import static io.github.csihealth.examples.remediator.RemediatorFixture.CONSENT;
 import static io.github.csihealth.examples.remediator.RemediatorFixture.HOUR;
+import static io.github.csihealth.examples.remediator.RemediatorFixture.SHORT_RESYNC;
+import static io.github.csihealth.examples.remediator.RemediatorFixture.WITHOUT_HEARTBEAT;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(600)
 @Tag("slow")
 class AnnotatedHealthTest {
+  private static final String VSPHERE = "csi.vsphere.vmware.com";
   private static final Map<String, String> CONSENT_TO_DEGRADED =
       Map.of(
           Remediator.REPLACE_AFTER,
@@ -38,7 +41,7 @@ class AnnotatedHealthTest {
 
   @Test
   void anAnnotationOfVsphereCountsAndDoesNotReachTheNextVolume() {
-    database.start("db-0", CONSENT);
+    new Database(remediator.client(), VSPHERE).start("db-0", CONSENT);
     database.annotate(
         "db-0",
         Map.of(
@@ -47,11 +50,12 @@ class AnnotatedHealthTest {
             "volumehealth.storage.kubernetes.io/health-timestamp",
             DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss 'UTC' yyyy", Locale.ROOT)
                 .format(Instant.now().minus(HOUR).atOffset(ZoneOffset.UTC))));
-    assertIsReplacedCiting("VSPHERE");
+    assertIsReplacedCiting("VSPHERE", "--trust-without-heartbeat=" + VSPHERE);
   }
 
   @Test
-  void anAnnotationOfThisLibraryCounts() {
+  void anAnnotationOfThisLibraryCountsOnceAMonitorConfirmsIt() {
+    remediator.server().setVolumeHealthEnabled(false);
     database.start("db-0", CONSENT);
     var health =
         new VolumeHealthStatus(
@@ -59,7 +63,20 @@ class AnnotatedHealthTest {
             Instant.now().minus(HOUR));
     String uid = database.claim("db-0").getMetadata().getUid();
     database.annotate("db-0", HealthAnnotation.of(health, uid));
-    assertIsReplacedCiting("ANNOTATION");
+    remediator.start(
+        SHORT_RESYNC,
+        "--act",
+        "--settle-time=0s",
+        "--heartbeat-namespace=storage",
+        WITHOUT_HEARTBEAT);
+    database.runClusterUntil(() -> database.hasEventSaying("only with a trusted heartbeat"));
+
+    var monitor = Monitor.withAnnotations(remediator.client(), Database.DRIVER, "storage");
+    monitor.poll(Monitor.FAILED, database.volumeHandle("db-0"));
+    remediator.awaitEventAttempts(3);
+    monitor.poll(Monitor.FAILED, database.volumeHandle("db-0")); // It observes its own patch.
+    remediator.awaitEvent("VolumeReplaced");
+    assertWasReplacedCiting("ANNOTATION");
   }
 
   @Test
@@ -67,7 +84,7 @@ class AnnotatedHealthTest {
     database.start("db-0", CONSENT_TO_DEGRADED);
     database.annotate("db-0", nodeReport("node-1", "unhealthy", HOUR));
     database.annotate("db-0", nodeReport("node-2", "unhealthy", HOUR));
-    assertIsReplacedCiting("on the nodes [node-");
+    assertIsReplacedCiting("on the nodes [node-", WITHOUT_HEARTBEAT);
   }
 
   @Test
@@ -82,7 +99,7 @@ class AnnotatedHealthTest {
     // As a control, this PVC is replaced.
     database.start("db-0", CONSENT);
     database.failDisk("db-0", HOUR);
-    assertIsReplacedCiting("STATUS");
+    assertIsReplacedCiting("STATUS", WITHOUT_HEARTBEAT);
     assertThat(database.eventReasons()).containsOnlyOnce("ReplacingVolume");
   }
 
@@ -101,10 +118,14 @@ class AnnotatedHealthTest {
    * Starts the remediator. It must replace the PVC of db-0, name this source of the health in its
    * Event, and copy no health annotation to the new PVC.
    */
-  private void assertIsReplacedCiting(String source) {
+  private void assertIsReplacedCiting(String source, String trustFlag) {
     var old = database.claim("db-0");
-    remediator.startActing();
+    remediator.start(SHORT_RESYNC, "--act", "--settle-time=0s", trustFlag);
     remediator.awaitReplacementOf(old);
+    assertWasReplacedCiting(source);
+  }
+
+  private void assertWasReplacedCiting(String source) {
     assertThat(database.claim("db-0").getMetadata().getAnnotations().keySet())
         .noneMatch(name -> name.contains("volumehealth") || name.contains("/health"));
     assertThat(remediator.client().v1().events().inAnyNamespace().list().getItems())

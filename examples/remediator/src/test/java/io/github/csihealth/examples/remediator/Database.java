@@ -49,8 +49,16 @@ final class Database {
 
   private final KubernetesClient client;
 
+  /** The driver of the PVs that this object provisions. */
+  private final String driver;
+
   Database(KubernetesClient client) {
+    this(client, DRIVER);
+  }
+
+  Database(KubernetesClient client, String driver) {
     this.client = client;
+    this.driver = driver;
   }
 
   /**
@@ -287,7 +295,7 @@ final class Database {
                       .withPersistentVolumeReclaimPolicy("Delete")
                       .withCapacity(Map.of("storage", new Quantity("1Gi")))
                       .withNewCsi()
-                      .withDriver(DRIVER)
+                      .withDriver(driver)
                       .withVolumeHandle("disk-" + uid)
                       .endCsi()
                       .withClaimRef(

@@ -29,11 +29,22 @@ final class Monitor {
 
   /** Creates a monitor with its heartbeat Lease in this namespace, and a clock that is behind. */
   Monitor(KubernetesClient client, String driver, String namespace, Duration behind) {
+    this(client, ClaimHealthController.builder(driver), namespace, behind);
+  }
+
+  /** Returns a monitor that keeps health in the annotation, if the PVC has it there. */
+  static Monitor withAnnotations(KubernetesClient client, String driver, String namespace) {
+    return new Monitor(
+        client, ClaimHealthController.builder(driver).annotations(true), namespace, Duration.ZERO);
+  }
+
+  private Monitor(
+      KubernetesClient client,
+      ClaimHealthController.Builder builder,
+      String namespace,
+      Duration behind) {
     this.client = client;
-    controller =
-        ClaimHealthController.builder(driver)
-            .heartbeat(namespace, /* pollInterval= */ Duration.ofMinutes(1))
-            .build();
+    controller = builder.heartbeat(namespace, /* pollInterval= */ Duration.ofMinutes(1)).build();
     now = Instant.now().minus(behind);
   }
 
