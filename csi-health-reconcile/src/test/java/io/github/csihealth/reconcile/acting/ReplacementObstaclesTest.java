@@ -12,11 +12,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.fixtures.Shop;
+import java.util.ArrayList;
 import java.util.Locale;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -40,6 +43,57 @@ class ReplacementObstaclesTest {
   @RegisterExtension final ReplacementEngineFixture fixture = new ReplacementEngineFixture();
   private final Shop shop = fixture.shop;
   private final FakeShopApiServer api = fixture.api;
+
+  private RequestSender reviewingAccessWith(int code, String body) {
+    return fixture.rejectingPostTo(
+        "/selfsubjectaccessreviews", new ApiAnswer(code, Map.of(), body));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          201 | {"status": {"allowed": false}} | WAITING          | CANNOT_FINISH
+          201 | {"status": {"allowed": true}}  | RETAINING_VOLUME | SAFE
+          201 | {}                             | RETAINING_VOLUME | SAFE
+          403 | {"kind": "Status"}             | RETAINING_VOLUME | SAFE
+          404 | <html>Not Found</html>         | RETAINING_VOLUME | SAFE
+          503 | {"kind": "Status"}             | FAILED           | INCOMPLETE_VIEW
+          """)
+  void aPvcThatTheReplacerMayNotRecreateIsLeftAlone(
+      int code, String review, Kind kind, Reason reason) {
+    shop.putPod("db-0", Shop.DATABASE, DATA);
+    assertThat(fixture.stepThrough(reviewingAccessWith(code, review), kind).reason())
+        .isEqualTo(reason);
+  }
+
+  @Test
+  void thePermissionToCreateIsReviewedAgainBeforeTheDeletion() {
+    shop.putPod("db-0", Shop.DATABASE, DATA);
+    fixture.step(Kind.RETAINING_VOLUME);
+    RequestSender denying = reviewingAccessWith(201, "{\"status\": {\"allowed\": false}}");
+    var reviews = new ArrayList<String>();
+    fixture.stepThrough(
+        request -> {
+          if (request.path().equals("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews")) {
+            reviews.add(request.body());
+          }
+          return denying.send(request);
+        },
+        Kind.ABANDONED);
+    assertThat(reviews)
+        .singleElement()
+        .asString()
+        .contains(
+            "\"resourceAttributes\":{\"namespace\":\"shop\",\"verb\":\"create\",\"resource\":\"persistentvolumeclaims\"}");
+  }
+
+  @Test
+  void aPvcThatItsStatefulSetCreatesNeedsNoPermissionToCreate() {
+    fixture.stepThrough(
+        reviewingAccessWith(201, "{\"status\": {\"allowed\": false}}"), Kind.RETAINING_VOLUME);
+  }
 
   /** The shop's volumes look provisioned. This removes those marks, so each test sets its own. */
   @BeforeEach

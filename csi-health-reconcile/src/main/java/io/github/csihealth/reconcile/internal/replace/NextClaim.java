@@ -20,6 +20,11 @@ import java.util.Optional;
  */
 record NextClaim(JsonNode json, String creator, String howToChange) {
   private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
+  private static final String REPLACER = "The replacer";
+
+  boolean isCreatedByReplacer() {
+    return creator.equals(REPLACER);
+  }
 
   /**
    * Predicts the next PVC from a StatefulSet's template, the replacer's own copy, or the last
@@ -43,7 +48,7 @@ record NextClaim(JsonNode json, String creator, String howToChange) {
       ObjectNode copy = ClaimCopy.toRecord(claim);
       // The replacer leaves out a data source that is gone, so that cannot be an obstacle.
       objectAt(copy, "/spec").remove(ClaimFields.DATA_SOURCES);
-      return Optional.of(new NextClaim(copy, "The replacer", "Edit the PVC"));
+      return Optional.of(new NextClaim(copy, REPLACER, "Edit the PVC"));
     }
     JsonNode manifest = Response.parse(ObjectFields.annotations(claim).path(LAST_APPLIED).asText());
     if (!manifest.has("spec")) {

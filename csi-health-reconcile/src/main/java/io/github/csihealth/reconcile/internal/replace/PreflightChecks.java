@@ -89,6 +89,11 @@ record PreflightChecks(
           "%s would create the PVC with %s. %s"
               .formatted(nextClaim.creator(), incompatibility.get(), nextClaim.howToChange()));
     }
+    if (nextClaim.isCreatedByReplacer() && context.api().isCreatingClaimsDenied()) {
+      return Optional.of(
+          "RBAC does not allow creating the next PVC. Allow create on persistentvolumeclaims in the namespace "
+              + context.api().namespace());
+    }
     return new VolumeSupply(nextClaim, claim, volume, context.api(), reads).objection();
   }
 }
