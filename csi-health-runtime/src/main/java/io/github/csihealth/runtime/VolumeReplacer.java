@@ -37,7 +37,8 @@ import java.util.function.Supplier;
  *   <li>Wait 5 to 30 seconds, normally 30, to see that no other controller sets the policy back to
  *       {@code Delete}, which would destroy the old volume.
  *   <li>Check everything again, and delete the PVC.
- *   <li>Evict the PVC's pods. A pod is never force-deleted.
+ *   <li>Evict the PVC's pods. A pod is never force-deleted, and the last Ready one of several
+ *       replicas is not evicted.
  *   <li>Wait for the new PVC, or {@linkplain #recreatingClaims create it}.
  *   <li>Wait until a pod is Ready on the new volume.
  * </ol>

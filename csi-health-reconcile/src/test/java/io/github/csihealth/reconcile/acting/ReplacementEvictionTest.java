@@ -4,6 +4,7 @@ import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.STATEFUL_SETS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
 import static io.github.csihealth.reconcile.acting.ReplacementEngineFixture.DATA;
 import static io.github.csihealth.reconcile.acting.ReplacementEngineFixture.LOG;
@@ -36,6 +37,61 @@ class ReplacementEvictionTest {
   @RegisterExtension final ReplacementEngineFixture fixture = new ReplacementEngineFixture();
   private final Shop shop = fixture.shop;
   private final FakeShopApiServer api = fixture.api;
+
+  @Test
+  void theLastReadyReplicaIsNotEvicted() {
+    fixture.runUntil(Stage.CLAIM_DELETED);
+    shop.makeUnready("db-1");
+    shop.passSeconds(599);
+    fixture.step(DATA, Kind.IN_PROGRESS, Reason.SAFE, "db-0 is the last Ready replica");
+    shop.passSeconds(1);
+    fixture.step(DATA, Kind.BLOCKED, Reason.STALLED, "db-0 is the last Ready replica");
+    assertThat(fixture.reclaimPolicy()).isEqualTo("Retain");
+
+    shop.makeReady("db-1");
+    fixture.step(Kind.EVICTING_POD);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, IN_PROGRESS", "1, EVICTING_POD"})
+  void aReplicaWithoutAPodCountsIfTheStatefulSetWantsIt(int replicas, Kind kind) {
+    fixture.runUntil(Stage.CLAIM_DELETED);
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': %s}", replicas);
+    shop.remove(PODS, "db-1");
+    fixture.step(kind);
+  }
+
+  @Test
+  void aPvcThatAllReplicasShareWaitsForNoReplica() {
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'volumeClaimTemplates': []}");
+    shop.putPod("db-1", STATEFUL_SET, DATA);
+    fixture.runUntil(Stage.POD_EVICTED);
+    fixture.step(Kind.EVICTING_POD);
+  }
+
+  @Test
+  void anUnreadyPodIsEvictedWithoutAReadyReplica() {
+    fixture.runUntil(Stage.CLAIM_DELETED);
+    shop.makeUnready("db-0");
+    shop.makeUnready("db-1");
+    fixture.step(Kind.EVICTING_POD);
+  }
+
+  @Test
+  void oneReadyReplicaIsEnough() {
+    shop.addReplica("db-2", STATEFUL_SET, "data");
+    fixture.runUntil(Stage.CLAIM_DELETED);
+    shop.makeUnready("db-1");
+    fixture.step(Kind.EVICTING_POD);
+  }
+
+  @Test
+  void podsWithoutAnOwnerAreNoReplicasOfEachOther() {
+    shop.putPod("db-0", Shop.NO_OWNER, DATA);
+    shop.putPod("db-1", Shop.NO_OWNER, "data-db-1");
+    shop.makeUnready("db-1");
+    fixture.runUntil(Stage.POD_EVICTED);
+  }
 
   @Test
   void evictionsEndIfEachPodHasASuccessorWithANode() {

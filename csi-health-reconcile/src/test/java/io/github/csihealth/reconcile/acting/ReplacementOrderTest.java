@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile.acting;
 
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.STATEFUL_SETS;
 import static io.github.csihealth.reconcile.acting.ReplacementEngineFixture.DATA;
 import static io.github.csihealth.reconcile.fixtures.Shop.STATEFUL_SET;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -182,6 +183,7 @@ class ReplacementOrderTest {
   void anotherStatefulSetWaitsNeitherForTheDeletionNorForAReadyPod(Stage stage) {
     String anotherStatefulSet = STATEFUL_SET.replace("'db'", "'cache'");
     shop.putPod("db-1", anotherStatefulSet, "data-db-1");
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1}");
     fixture.runUntil(stage);
     fixture.step("data-db-1", Kind.RETAINING_VOLUME);
   }

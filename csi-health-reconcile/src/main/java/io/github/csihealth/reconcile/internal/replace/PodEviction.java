@@ -15,10 +15,12 @@ import io.github.csihealth.reconcile.internal.objects.ClaimFields;
 import io.github.csihealth.reconcile.internal.replace.ClusterRequests.Failure;
 import io.github.csihealth.reconcile.internal.safety.DataLossWarnings;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
+import io.github.csihealth.reconcile.internal.safety.Workload;
 import io.github.csihealth.reconcile.internal.safety.WorkloadPod;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Evicts the pods that keep a Terminating PVC from being deleted, and waits until it is gone. */
 record PodEviction(StepContext context, JsonNode claim, OldVolume volume) {
@@ -47,7 +49,8 @@ record PodEviction(StepContext context, JsonNode claim, OldVolume volume) {
     Optional<ReplacementStep> wait =
         new RetainHold(context, claim, volume)
             .pauseIfTooRecent()
-            .or(() -> awaitOtherVolumes(others));
+            .or(() -> awaitOtherVolumes(others))
+            .or(() -> awaitReadyReplica(pods));
     if (wait.isPresent()) {
       return wait.get();
     }
@@ -79,6 +82,24 @@ record PodEviction(StepContext context, JsonNode claim, OldVolume volume) {
         .toBeReplacedWith(claim)
         .map("Waiting for the replacement of PVC %s, which has failed in the same pod"::formatted)
         .map(message -> pause(message, SHORT_PAUSE, volume));
+  }
+
+  /**
+   * Delays the eviction of the last Ready replica. The decision required all other replicas to be
+   * Ready, but they may have failed since. A workload with a single replica does not wait.
+   */
+  private Optional<ReplacementStep> awaitReadyReplica(ClaimPods pods) {
+    Supplier<List<JsonNode>> statefulSets =
+        () -> new OptionalReads().ifAllowed(context.api()::statefulSets).orElse(List.of());
+    for (WorkloadPod pod : pods.toEvict()) {
+      if (Workload.isLastReadyReplica(pod, pods.claim(), pods.all(), statefulSets)) {
+        String message =
+            "Pod %s is the last Ready replica. Waiting for another replica to be Ready before it is evicted"
+                .formatted(pod.name());
+        return Optional.of(pause(message, SHORT_PAUSE, volume));
+      }
+    }
+    return Optional.empty();
   }
 
   private ReplacementStep evictNext(List<WorkloadPod> pods) {
