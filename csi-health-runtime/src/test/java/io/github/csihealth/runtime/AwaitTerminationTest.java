@@ -10,6 +10,7 @@ import io.github.csihealth.runtime.testing.Gateway;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -55,6 +56,21 @@ class AwaitTerminationTest {
 
       faults.repair();
 
+      assertThat(isLoggedByThen.get()).isTrue();
+    }
+  }
+
+  @Test
+  void theFailureIsLoggedBeforeTheCallbackRuns() throws Exception {
+    gateway.respondTo(".*", 401, "");
+    var isLoggedByThen = new CompletableFuture<Boolean>();
+    try (HealthMonitor monitor =
+        HealthMonitor.builder(gateway, "csi.vendor.com")
+            .source(() -> Map.of())
+            .logger(faults.logger())
+            .onFailure(failure -> isLoggedByThen.complete(faults.log().has("has stopped")))
+            .start()) {
+      assertThatThrownBy(monitor::awaitTermination).isInstanceOf(MonitorException.class);
       assertThat(isLoggedByThen.get()).isTrue();
     }
   }
