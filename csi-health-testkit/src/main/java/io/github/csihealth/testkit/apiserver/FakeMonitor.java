@@ -242,6 +242,7 @@ public final class FakeMonitor {
         ClaimHealthController.builder(driver)
             .eventHistory(false)
             .annotations(true)
+            .log((_, _) -> {}) // Each poll has a new controller, which would repeat its lines.
             .rateLimit(Double.POSITIVE_INFINITY, /* burst= */ 1)
             .heartbeat(FakeCluster.MONITOR_NAMESPACE, Duration.ofMinutes(1))
             .build();
