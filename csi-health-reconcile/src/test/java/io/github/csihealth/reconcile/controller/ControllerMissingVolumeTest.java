@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.controller;
 
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.reconcile.fixtures.Conditions.LOST;
 import static io.github.csihealth.reconcile.fixtures.Conditions.OFFLINE;
 import static io.github.csihealth.reconcile.fixtures.Conditions.SLOW;
@@ -10,10 +11,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -127,6 +130,20 @@ class ControllerMissingVolumeTest {
 
     reportAndRunAMinute(withFailedCheck(SLOW));
     assertThat(storedReasons()).containsExactly("Lost", "Slow");
+  }
+
+  @Test
+  void theConditionDoesNotReplaceTheDriversOwnOrLendItsAgeToIt() {
+    var own = new VolumeHealthCondition(INACCESSIBLE, "VolumeNotFound", "no such LUN");
+    reportMissingAndRunAMinute();
+    Instant reportedAt = fixture.now();
+    reportAndRunAMinute(VolumeHealthReport.of(own));
+    var expected = new VolumeHealthStatus(List.of(own), reportedAt);
+    assertThat(fixture.stored("data")).isEqualTo(expected);
+
+    reportMissingAndRunAMinute();
+    fixture.runSeconds(600);
+    assertThat(fixture.stored("data")).isEqualTo(expected);
   }
 
   /** The volume has moved to another node, whose monitor finds it healthy. */

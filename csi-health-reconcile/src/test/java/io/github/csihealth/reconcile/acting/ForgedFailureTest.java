@@ -18,6 +18,7 @@ import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.reconcile.ControllerRequest;
@@ -43,7 +44,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Inaccessible} of an hour ago in an annotation. One monitor runs throughout, and polls each
  * minute.
  */
-class ForgedAnnotationTest {
+class ForgedFailureTest {
   private static final VolumeHealthCondition FAULT =
       new VolumeHealthCondition(INACCESSIBLE, "Fault", "");
 
@@ -53,6 +54,8 @@ class ForgedAnnotationTest {
     OMITTED_FROM_THE_LIST,
     DEGRADED,
     DEGRADED_WITH_A_FAILED_CHECK,
+    DATA_LOSS_WITH_A_FAILED_CHECK,
+    UNKNOWN,
     FAILED_CALL,
     /** The control: the volume has really failed. */
     INACCESSIBLE
@@ -230,6 +233,11 @@ class ForgedAnnotationTest {
         case DEGRADED -> reports.put(handle, Conditions.reportOf(DEGRADED));
         case DEGRADED_WITH_A_FAILED_CHECK ->
             reports.put(handle, Conditions.withFailedCheck(Conditions.reportOf(DEGRADED)));
+        case DATA_LOSS_WITH_A_FAILED_CHECK ->
+            reports.put(
+                handle,
+                Conditions.withFailedCheck(Conditions.reportOf(VolumeHealthStatusType.DATA_LOSS)));
+        case UNKNOWN -> reports.put(handle, Conditions.reportOf(VolumeHealthStatusType.UNKNOWN));
         case INACCESSIBLE -> reports.put(handle, VolumeHealthReport.of(FAULT));
         case OMITTED_FROM_THE_LIST, FAILED_CALL -> {}
       }
