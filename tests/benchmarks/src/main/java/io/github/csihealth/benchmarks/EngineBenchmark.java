@@ -33,6 +33,7 @@ public final class EngineBenchmark {
           .rateLimit(1000, 1000)
           .heartbeat("storage", Duration.ofHours(1))
           .eventHistory(false)
+          .log((_, _) -> {})
           .build();
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
   private int patches;

@@ -45,10 +45,11 @@ final class MonitorProcess implements AutoCloseable {
    * JVM settings of the Dockerfile, and an AOT cache that is trained as there.
    */
   static List<String> monitor() throws IOException, InterruptedException {
-    return monitor("run");
+    return monitor(JAR, "run");
   }
 
-  private static List<String> monitor(String subcommand) throws IOException, InterruptedException {
+  private static List<String> monitor(String jar, String subcommand)
+      throws IOException, InterruptedException {
     Path cache = Files.createTempFile("health-monitor", ".aot");
     cache.toFile().deleteOnExit();
     List<String> training =
@@ -58,28 +59,33 @@ final class MonitorProcess implements AutoCloseable {
             "-XX:-AOTAdapterCaching",
             "-XX:-AOTRecordTraining",
             "-cp",
-            JAR,
+            jar,
             "io.github.csihealth.examples.monitor.AotTraining");
     // By default, the JVM ignores a cache that it cannot use.
-    List<String> check = java("-XX:AOTCache=" + cache, "-XX:AOTMode=on", "-jar", JAR, "--version");
+    List<String> check = java("-XX:AOTCache=" + cache, "-XX:AOTMode=on", "-jar", jar, "--version");
     for (List<String> command : List.of(training, check)) {
       if (start(command).waitFor() != 0) {
         throw new IllegalStateException("failed: " + String.join(" ", command));
       }
     }
-    return java("-XX:AOTCache=" + cache, "-jar", JAR, subcommand);
+    return java("-XX:AOTCache=" + cache, "-jar", jar, subcommand);
   }
 
   /**
    * Returns the commands of the JVM image and, with {@code -Dcsihealth.native=true}, of the native
-   * binary, by name. The caller may add others.
+   * binary, by name. If {@code CSI_HEALTH_BASELINE} names the folder of the last release, its JVM
+   * image is among them. The caller may add others.
    */
   static Map<String, List<String>> builds(String subcommand)
       throws IOException, InterruptedException {
     var builds = new LinkedHashMap<String, List<String>>();
-    builds.put("JVM", monitor(subcommand));
+    builds.put("JVM", monitor(JAR, subcommand));
     if (Boolean.getBoolean("csihealth.native")) {
       builds.put("native", List.of(MONITOR + "target/health-monitor", subcommand));
+    }
+    String baseline = System.getenv("CSI_HEALTH_BASELINE");
+    if (baseline != null) {
+      builds.put("baseline", monitor(baseline + "/health-monitor.jar", subcommand));
     }
     return builds;
   }
