@@ -16,7 +16,6 @@ import java.util.function.Supplier;
 /**
  * The options of a poller.
  *
- * @param auditSize the most volumes that a poll calls although a health list has omitted them
  * @param timeout how long a call may take
  * @param maxCalls the maximum number of concurrent calls
  * @param spread the time over which the calls of a poll without lists are spread
