@@ -213,11 +213,13 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
     assertThat(fixture.controller().pendingWrites())
         .as("pending writes")
         .isLessThanOrEqualTo(rejectedPods);
-    checkSteadyState();
+    checkSteadyState(storage);
   }
 
-  /** Only rejected writes are retried, and only the Events of existing pods are renewed. */
-  private void checkSteadyState() {
+  /**
+   * Only rejected writes are retried, and only the Events of existing pods and faults are renewed.
+   */
+  private void checkSteadyState(StorageHealthReport storage) {
     fixture.clearSent();
     fixture.runSeconds(1800); // Past the renewal of Events after 25 minutes.
     boolean isDbRejected = fixture.api.rejectingWebhook().selects("db");
@@ -226,6 +228,10 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
         .allMatch(sent -> isDbRejected && sent.request().path().contains("/db/"));
     for (ControllerFixture.Sent renewal : fixture.sent("/events")) {
       JsonNode event = eventOf(renewal.request());
+      if (event.at("/involvedObject/kind").asText().equals("Node")) {
+        assertThat(storage.conditions()).as("the faults behind a Node's Event").isNotEmpty();
+        continue;
+      }
       assertThat(PODS)
           .as("the pod of a renewed Event")
           .anyMatch(pod -> fixture.pod(pod).uid().equals(event.at("/involvedObject/uid").asText()));
