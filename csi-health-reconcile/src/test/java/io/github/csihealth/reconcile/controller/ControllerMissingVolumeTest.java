@@ -109,6 +109,7 @@ class ControllerMissingVolumeTest {
     fixture.api.setGateEnabled(hasGate);
     reportMissingAndRunAMinute();
     fixture.restart();
+    fixture.reportFailedPoll();
     fixture.runSeconds(600);
     assertThat(storedReasons()).containsExactly("VolumeNotFound");
     assertThat(fixture.controller().snapshot().unhealthyClaims()).containsOnlyKeys("shop/data");
@@ -160,6 +161,33 @@ class ControllerMissingVolumeTest {
     assertThat(fixture.sent(PATCHES)).isEmpty();
     assertThat(fixture.controller().snapshot().missingClaims()).containsExactly("shop/data");
     assertThat(fixture.events("data")).singleElement().asString().startsWith("NotFound");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReportedFaultOfAMissingVolumeIsRestored(boolean hasCondition) {
+    fixture.options.missingVolumeCondition(hasCondition);
+    fixture.restart();
+    reportAndRunAMinute(LOST);
+    reportMissingAndRunAMinute();
+
+    fixture.api.stripHealth("data");
+    reportMissingAndRunAMinute();
+
+    assertThat(storedReasons()).containsExactly("Lost");
+  }
+
+  @Test
+  void theFaultOfAnotherWriterReplacesTheCondition() {
+    reportMissingAndRunAMinute();
+    fixture.clearSent();
+
+    fixture.storeByAnotherWriter("data", SLOW);
+    reportMissingAndRunAMinute();
+    reportMissingAndRunAMinute();
+
+    assertThat(storedReasons()).containsExactly("Slow");
+    assertThat(fixture.sent(PATCHES)).isEmpty();
   }
 
   private List<String> storedReasons() {

@@ -188,6 +188,20 @@ class DefaultAnnotationsTest {
   }
 
   @Test
+  void aForgeryThatMayNotBeRemovedDoesNotKeepHealthyOutOfTheStatus() {
+    fixture.options.explicitHealth(true);
+    fixture.forbidAnnotations("");
+    fixture.create("data");
+    fixture.annotateByAnotherWriter("data", LOST);
+    fixture.restart();
+
+    fixture.report("data", HEALTHY);
+    fixture.runSeconds(310);
+
+    assertThat(fixture.stored("data").isReportedHealthy()).isTrue();
+  }
+
+  @Test
   void aDenialIsForgottenOnceThePvcNeedsNoAnnotation() {
     fixture.api.disableGate();
     fixture.forbidAnnotations("");

@@ -165,6 +165,21 @@ class ForgedAnnotationTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  void anAnnotationFromBeforeStartupShowsInMetricsOnlyIfTheFirstPollFails(boolean fails) {
+    forgeDataLoss();
+    fixture.forbidAnnotations("");
+    fixture.restart();
+    assertThat(fixture.healthInSnapshot("data")).isEmpty();
+
+    if (!fails) {
+      fixture.report("data", HEALTHY);
+    }
+    fixture.controller().confirm(volume -> !fails, fixture.now(), fixture.now());
+    assertThat(fixture.healthInSnapshot("data")).isEqualTo(fails ? LOST.conditions() : List.of());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   void theHeartbeatDoesNotVouchForAForgery(boolean isCheckUnknown) {
     fixture.options.heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
     start(/* annotates= */ true);

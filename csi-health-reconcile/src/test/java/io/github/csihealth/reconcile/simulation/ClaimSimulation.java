@@ -102,6 +102,8 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
   @Override
   void sourceIsDownForAnHour() {
     fixture.deliver();
+    // After a restart, the snapshot has the health of annotations only once a poll has ended.
+    fixture.controller().confirm(volume -> false, fixture.now(), fixture.now());
     var before = Maps.toMap(NAMES, fixture::healthInSnapshot);
     for (int minute = 0; minute < 60; minute += 5) {
       poll(/* responds= */ volume -> false);
