@@ -234,13 +234,21 @@ class CautiousAuditTest {
     assertThat(everMissing).isEmpty();
   }
 
-  @Test
-  void aVolumeThatMovesToAnotherNodeGetsNoFault() {
+  @ParameterizedTest
+  @CsvSource({
+    // reason, hasOtherNodeAVolume
+    "VolumeNotFound, false",
+    "NotOnThisNode,  true"
+  })
+  void aVolumeThatMovesToAnotherNodeGetsNoFault(String reason, boolean hasOtherNodeAVolume) {
     bindHealthy(3);
+    if (hasOtherNodeAVolume) {
+      driver.scriptGet("v0002", inaccessible("v0002", reason));
+    }
     poll(2);
-    driver.scriptGet("v0001", inaccessible("v0001", "VolumeNotFound"));
+    driver.scriptGet("v0001", inaccessible("v0001", reason));
     poll(5);
-    assertThat(unconfirmed()).containsExactly("v0001");
+    assertThat(unconfirmed()).contains("v0001");
     assertThat(unhealthy).isEmpty();
   }
 
@@ -313,6 +321,66 @@ class CautiousAuditTest {
     assertThat(unconfirmed()).hasSize(expected);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void volumesAreConfirmedAtOnceAfterAnOutageThatAlsoBreaksTheList(boolean isTotal) {
+    bindHealthy(30);
+    poll(10);
+    respond(volume -> isTotal || isEven(volume) ? Status.NOT_FOUND : healthy(volume));
+    driver.scriptPages(Status.INTERNAL, Status.INTERNAL, lastPage());
+    poll(1);
+
+    respond(CsiMessages::healthy);
+    poll(1);
+
+    assertThat(unconfirmed()).isEmpty();
+  }
+
+  @Test
+  void callsInPlaceOfAFailedListThatFindNoVolumeDoNotCount() {
+    bindHealthy(30);
+    respond(volume -> Status.NOT_FOUND);
+    driver.scriptPages(Status.INTERNAL, Status.INTERNAL, lastPage());
+    poll(1);
+
+    respond(CsiMessages::healthy);
+    poll(1);
+
+    assertThat(unconfirmed()).isEmpty();
+  }
+
+  @Test
+  void anUnknownResponseDoesNotConfirmAVolumeThatWasNotFound() {
+    bindHealthy(1);
+    respond(volume -> Status.NOT_FOUND);
+    poll(1);
+    respond(volume -> health(volume, entry(NO_STATUS, "BackendDown", "")));
+    poll(3);
+    assertThat(unconfirmed()).containsExactly("v0000");
+  }
+
+  @Test
+  void aTransientFailureOfTheFirstCallDoesNotPauseTheAudit() {
+    bindHealthy(10);
+    driver.scriptGet("v0000", Status.UNAVAILABLE);
+    assertThat(poll(2)).containsExactly(1, 1);
+  }
+
+  /** The driver lists healthy volumes too. Only a call that finds one rules out an outage. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aListedFaultDoesNotRuleOutAnOutage(boolean isOutage) {
+    bindHealthy(4);
+    driver.scriptPages(lastPage(healthy("v0000"), healthy("v0001"), degraded("v0002", "Slow")));
+    poll(1);
+
+    driver.scriptPages(lastPage(degraded("v0002", "Slow")));
+    respond(volume -> !isOutage && volume.equals("v0003") ? healthy(volume) : Status.NOT_FOUND);
+    poll(10);
+
+    assertThat(everMissing).isEqualTo(isOutage ? Set.of() : Set.of("v0000", "v0001"));
+  }
+
   @Test
   void aCallInPlaceOfAFailedListFindsAVolumeAgain() {
     bindHealthy(100);
@@ -376,11 +444,16 @@ class CautiousAuditTest {
   }
 
   @Test
-  void afterAFailedListTheSampleStartsOver() {
-    bindHealthy(300);
+  void aFailedListRestartsTheSampleOnlyIfTheLastAuditHadAFailureToo() {
+    bindHealthy(32);
     poll(10);
     driver.scriptPages(Status.INTERNAL, lastPage()); // The retry succeeds.
+    assertThat(poll(1)).containsExactly(32);
 
+    driver.scriptGet("v0007", Status.INTERNAL);
+    poll(1);
+    respond(CsiMessages::healthy);
+    driver.scriptPages(Status.INTERNAL, lastPage());
     assertThat(poll(11)).containsExactly(1, 1, 1, 1, 1, 1, 1, 1, 1, 3, 3);
   }
 

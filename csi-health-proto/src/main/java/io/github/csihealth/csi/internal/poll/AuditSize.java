@@ -60,6 +60,7 @@ final class AuditSize {
   private int failuresInARow;
 
   private boolean hasAnyCallWorked;
+  private boolean hasLastAuditFailed;
   private boolean hasCalledSinceFailedList;
   private boolean hasListBeenThrottled;
 
@@ -110,12 +111,14 @@ final class AuditSize {
    *
    * @param answered how many calls returned health or {@code NOT_FOUND}
    * @param failed how many other calls there were
+   * @param isTransient whether a failure may pass by itself
    */
-  void recordCalls(int answered, int failed) {
+  void recordCalls(int answered, int failed, boolean isTransient) {
     if (answered + failed == 0) {
       return;
     }
     hasCalledSinceFailedList = true;
+    hasLastAuditFailed = failed > 0;
     hasAnyCallWorked |= answered > 0;
     failuresInARow = answered > 0 ? 0 : IntMath.saturatedAdd(failuresInARow, 1);
     if (failed == 0) {
@@ -125,7 +128,8 @@ final class AuditSize {
     } else {
       shrinkTo(1);
       // Calls that have never worked may need secrets, and then never will.
-      skipsLeft = hasAnyCallWorked ? PollOrder.skipsAfter(failuresInARow) : LONG_PAUSE;
+      boolean mayWork = hasAnyCallWorked || isTransient;
+      skipsLeft = mayWork ? PollOrder.skipsAfter(failuresInARow) : LONG_PAUSE;
     }
   }
 
@@ -141,8 +145,10 @@ final class AuditSize {
         skipsLeft = pauseWithoutSpareQuota;
         pauseWithoutSpareQuota = IntMath.saturatedMultiply(pauseWithoutSpareQuota, 2);
       }
+      shrinkTo(1);
+    } else if (hasLastAuditFailed) {
+      shrinkTo(1); // Some drivers report a quota with another code.
     }
-    shrinkTo(1); // Whatever the outcome, because some drivers report a quota with another code.
   }
 
   private void shrinkTo(double smaller) {

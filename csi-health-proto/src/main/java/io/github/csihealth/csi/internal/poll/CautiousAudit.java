@@ -4,6 +4,7 @@ import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 
 import com.google.common.collect.FluentIterable;
 import com.google.common.collect.ImmutableSet;
+import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -24,10 +25,10 @@ import java.util.function.Predicate;
  * Calls a few of the volumes that a health list omits, for a controller plugin that may know only
  * the volumes of its node. The list omits healthy, deleted and foreign volumes alike.
  *
- * <p>Unlike a {@link CentralAudit}, this audit infers no deletion, and {@link MissingVolumes} never
- * learns of its calls. It reports the faults that it finds, and keeps the volumes that the driver
- * does not find from being confirmed. Its calls come last in a poll, so that they take no quota
- * from the others.
+ * <p>Unlike a {@link CentralAudit}, this audit infers no deletion: {@link MissingVolumes} counts
+ * none of its {@code NOT_FOUND} responses. It reports the faults that it finds, and keeps the
+ * volumes that the driver does not find from being confirmed. Its calls come last in a poll, so
+ * that they take no quota from the others.
  */
 public final class CautiousAudit {
 
@@ -64,11 +65,6 @@ public final class CautiousAudit {
     size = new AuditSize(options.auditSize(), options.time());
   }
 
-  /** Returns a view of the volumes that a list does not confirm by omitting them. */
-  Set<String> unfound() {
-    return Collections.unmodifiableSet(unfound);
-  }
-
   void recordFailedList(ListResult list) {
     size.recordFailedList(list.outcome());
   }
@@ -78,20 +74,33 @@ public final class CautiousAudit {
     if (options.auditSize() == 0) {
       return;
     }
-    unfound.removeIf(responses.reports()::containsKey);
-    responses.reports().forEach(this::recordIfFound);
-    // So many volumes point to an outage, after which each would wait long for its next call.
-    if (responses.notFound().size() <= options.auditSize()) {
+    responses.reports().forEach(this::recordFound);
+    // After an outage, each of many volumes would wait long for its next call.
+    boolean looksLikeOutage =
+        !responses.hasReports() || responses.notFound().size() > options.auditSize();
+    if (!looksLikeOutage) {
       unfound.addAll(responses.notFound());
     }
   }
 
   /**
-   * Calls the next sample of the omitted volumes, and publishes and returns the faults that it has.
+   * What the audit has found.
+   *
+   * @param faults the reports with conditions, from this poll
+   * @param unfound the volumes that a list does not confirm by omitting them, from any poll
+   * @param hasFoundHealthyVolume whether a call of this poll has shown that the backend works
+   */
+  record Result(
+      Map<String, VolumeHealthReport> faults, Set<String> unfound, boolean hasFoundHealthyVolume) {
+    static final Result NONE = new Result(Map.of(), Set.of(), /* hasFoundHealthyVolume= */ false);
+  }
+
+  /**
+   * Calls the next sample of the omitted volumes, and publishes the faults that it has.
    *
    * @param inDoubt the omitted volumes that this poll has called already
    */
-  Map<String, VolumeHealthReport> run(Poll poll, ListResult list, Set<String> inDoubt) {
+  Result run(Poll poll, ListResult list, Set<String> inDoubt) {
     forgetUnpolled(poll.volumes());
     unfound.removeIf(list::includes);
     Set<String> sample =
@@ -99,11 +108,9 @@ public final class CautiousAudit {
     // Collected apart, so that the advice comes first, and is not truncated.
     var problemsOfCalls = new Problems();
     var faults = new HashMap<String, VolumeHealthReport>();
-    if (!sample.isEmpty()) {
-      GetResults<String> responses = call(poll.driver(), sample, problemsOfCalls);
-      unfound.addAll(responses.notFound());
-      responses.reports().forEach((volume, report) -> recordReport(volume, report, faults));
-    }
+    GetResults<String> responses = call(poll.driver(), sample, problemsOfCalls);
+    unfound.addAll(responses.notFound());
+    responses.reports().forEach((volume, report) -> recordReport(volume, report, faults));
     tracker.recordAndPublishAll(faults);
     for (String volume : faults.keySet()) {
       problems.add("the list", "it omits an unhealthy volume", volume);
@@ -112,7 +119,10 @@ public final class CautiousAudit {
         .filter(volume -> !inDoubt.contains(volume))
         .forEach(volume -> problems.add("no report", UNFOUND_ADVICE, volume));
     problems.addAll(problemsOfCalls);
-    return faults;
+    return new Result(
+        faults,
+        Collections.unmodifiableSet(unfound),
+        responses.reports().containsValue(VolumeHealthReport.HEALTHY));
   }
 
   private void forgetUnpolled(FluentIterable<String> polled) {
@@ -144,27 +154,29 @@ public final class CautiousAudit {
 
   private GetResults<String> call(
       ControllerFeatures driver, Set<String> sample, Problems problemsOfCalls) {
+    if (sample.isEmpty()) {
+      return new GetResults<>(); // A poll without calls would end the backoff of all volumes.
+    }
     VolumeRpc<String> rpc = driver.rpcs().volumeRpc(channel, options);
     GetResults<String> responses =
         new GetCalls<>(rpc, options, order, problemsOfCalls, (_, _) -> {}, _ -> {})
             .callAll(sample, /* spread= */ Duration.ZERO, /* firstCallsIgnoreBudget= */ false);
     int answered = responses.reports().size() + responses.notFound().size();
-    size.recordCalls(answered, /* failed= */ sample.size() - order.backingOff().size() - answered);
+    size.recordCalls(
+        answered,
+        /* failed= */ sample.size() - order.backingOff().size() - answered,
+        responses.hasTransientFailure());
     return responses;
   }
 
-  /**
-   * Adds the report to the faults if it has any. A wholly unknown report is ignored, because a
-   * driver that cannot check single volumes would otherwise turn all of its PVCs unknown.
-   */
+  /** Records the report of an audited volume, and adds it to the faults if it has any. */
   private void recordReport(
       String volume, VolumeHealthReport report, Map<String, VolumeHealthReport> faults) {
     if (mayMeanNotFound(volume, report)) {
       unfound.add(volume);
       return;
     }
-    unfound.remove(volume);
-    recordIfFound(volume, report);
+    recordFound(volume, report);
     if (!report.conditions().isEmpty()) {
       faults.put(volume, report);
     }
@@ -175,15 +187,26 @@ public final class CautiousAudit {
    * volume inaccessible, although it may be on another node, or have moved there.
    */
   private boolean mayMeanNotFound(String volume, VolumeHealthReport report) {
+    if (report.conditions().stream().anyMatch(fault -> fault.reason().equals("VolumeNotFound"))) {
+      return true;
+    }
     if (!report.has(INACCESSIBLE)) {
       return false;
     }
-    return !everFound.contains(volume)
-        || report.conditions().stream().anyMatch(fault -> fault.reason().equals("VolumeNotFound"));
+    // Any volume that was never found is a sign of a per-node controller.
+    return !everFound.contains(volume) || !everFound.containsAll(unfound);
   }
 
-  private void recordIfFound(String volume, VolumeHealthReport report) {
-    if (!report.isUnknown() && !report.has(INACCESSIBLE)) {
+  /**
+   * Records that the driver has the volume. A wholly unknown report changes nothing, because a
+   * driver that cannot check single volumes would otherwise turn all of its PVCs unknown.
+   */
+  private void recordFound(String volume, VolumeHealthReport report) {
+    if (report.state() == HealthState.UNKNOWN) {
+      return;
+    }
+    unfound.remove(volume);
+    if (!report.has(INACCESSIBLE)) {
       everFound.add(volume);
     }
   }

@@ -19,8 +19,7 @@ import java.util.function.Predicate;
  * @param inDoubt the volumes that have no report in the list, and cannot be assumed healthy
  * @param audited the {@link CentralAudit}'s sample of the other unlisted volumes
  * @param responses the results of the calls for both sets of volumes
- * @param auditedFaults the faults that the {@link CautiousAudit} has found in this poll
- * @param unfound the volumes that the driver lacks, according to the {@link CautiousAudit}
+ * @param audit the result of the {@link CautiousAudit}
  */
 record ListEvidence(
     ControllerFeatures driver,
@@ -29,8 +28,7 @@ record ListEvidence(
     Set<String> inDoubt,
     Set<String> audited,
     GetResults<String> responses,
-    Map<String, VolumeHealthReport> auditedFaults,
-    Set<String> unfound) {
+    CautiousAudit.Result audit) {
 
   /**
    * Returns the reports from the per-volume calls. Those of healthy audited volumes are left out,
@@ -41,7 +39,7 @@ record ListEvidence(
     reports
         .entrySet()
         .removeIf(entry -> !inDoubt.contains(entry.getKey()) && entry.getValue().isHealthy());
-    reports.putAll(auditedFaults);
+    reports.putAll(audit.faults());
     return reports;
   }
 
@@ -84,12 +82,20 @@ record ListEvidence(
    * NOT_FOUND} may come from an outage.
    */
   boolean listFindsVolumes() {
-    if (driver.isCentralWithHealthList()) {
+    if (driver.hasHealthList()) {
       // Only a healthy list entry counts. A driver whose backend is down may still list volumes,
       // with a condition that reports the outage.
       return list.reports().containsValue(VolumeHealthReport.HEALTHY);
     }
     return !list.isEmpty();
+  }
+
+  /**
+   * Returns whether the calls show that the backend works. The cautious audit can only back up a
+   * list that has entries, so that it leads to no deletion by itself.
+   */
+  boolean callsFindVolumes() {
+    return responses.hasReports() || (!list.isEmpty() && audit.hasFoundHealthyVolume());
   }
 
   private boolean foundAnyVolume() {
@@ -110,7 +116,9 @@ record ListEvidence(
       if (reports.containsKey(volume) || responses.reports().containsKey(volume)) {
         return true;
       }
-      return omissionMeansHealthy && !needOwnReport.contains(volume) && !unfound.contains(volume);
+      return omissionMeansHealthy
+          && !needOwnReport.contains(volume)
+          && !audit.unfound().contains(volume);
     };
   }
 }

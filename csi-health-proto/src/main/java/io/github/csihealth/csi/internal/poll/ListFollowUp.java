@@ -52,20 +52,13 @@ final class ListFollowUp {
     Duration spread = isListMainSource ? Duration.ZERO : poll.spread();
     GetResults<String> responses = getCalls.callVolumes(poll.driver(), inDoubt, audited, spread);
     centralAudit.recordResponses(audited, responses);
-    Map<String, VolumeHealthReport> auditedFaults = Map.of();
+    CautiousAudit.Result audit = CautiousAudit.Result.NONE;
     if (hasCautiousAudit(poll)) {
       cautiousAudit.recordOtherCalls(responses);
-      auditedFaults = cautiousAudit.run(poll, list, inDoubt);
+      audit = cautiousAudit.run(poll, list, inDoubt);
     }
     return new ListEvidence(
-        poll.driver(),
-        list,
-        isListMainSource,
-        inDoubt,
-        audited,
-        responses,
-        auditedFaults,
-        cautiousAudit.unfound());
+        poll.driver(), list, isListMainSource, inDoubt, audited, responses, audit);
   }
 
   /**

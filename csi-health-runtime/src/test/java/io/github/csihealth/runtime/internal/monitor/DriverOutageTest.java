@@ -11,6 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
 import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.runtime.HealthMonitor;
+import io.github.csihealth.runtime.Metric;
 import io.github.csihealth.runtime.MonitorFixture;
 import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -94,6 +96,26 @@ class DriverOutageTest {
   }
 
   @Test
+  void theAuditOfAnotherNodesVolumeCountsAsUncheckedButNotAsAFailedProbe() {
+    driver.listHealthy(false);
+    fixture.addClaim("data");
+    driver.forget("data");
+    HealthMonitor monitor = fixture.start();
+
+    eventually(
+        "the volume is unchecked",
+        () ->
+            monitor
+                .metrics()
+                .contains(new Metric.Sample(Metric.UNCHECKED_VOLUMES, List.of(driver.name()), 1)));
+
+    assertThat(monitor.metrics())
+        .filteredOn(sample -> sample.metric() == Metric.PROBES && sample.value() > 0)
+        .isNotEmpty()
+        .noneMatch(sample -> sample.labelValues().contains("error"));
+  }
+
+  @Test
   void aDeletedVolumeGetsAnEventAndAConditionAndKeepsItsFault() {
     fixture.addClaim("data", DISK_SLOW);
     fixture.addClaim("other", DISK_SLOW);
@@ -102,6 +124,8 @@ class DriverOutageTest {
 
     driver.forget("data");
     eventually("an Event", () -> server.list("events").toString().contains("NotFound"));
-    fixture.awaitHealth("data", "Inaccessible/VolumeNotFound", "Degraded/DiskSlow");
+    eventually("a condition", () -> fixture.conditions("data").size() == 2);
+    assertThat(fixture.conditions("data").getFirst()).startsWith("Inaccessible/VolumeNotFound: ");
+    assertThat(fixture.conditions("data").getLast()).isEqualTo("Degraded/DiskSlow");
   }
 }
