@@ -67,6 +67,11 @@ final class DemoCommand implements Callable<Integer> {
   /** The stored conditions of a healthy PVC, as text: it has none. */
   private static final String HEALTHY = "";
 
+  private static final String SEPARATOR = "; ";
+
+  private static final String INFERRED_DELETION =
+      "Inaccessible/VolumeNotFound: The driver no longer finds the volume. Check whether it was deleted on the storage backend";
+
   @Option(
       names = "--today",
       description = {
@@ -114,7 +119,6 @@ final class DemoCommand implements Callable<Integer> {
           HealthMonitor.builder(connection.api(), driverName)
               .source(CsiSource.of(socket.channel()))
               .interval(POLL_INTERVAL)
-              .annotations(isLegacy)
               .heartbeat(/* namespace= */ "default")
               .start()) {
         runSteps();
@@ -162,8 +166,12 @@ final class DemoCommand implements Callable<Integer> {
     showStep("The replicas of media are rebuilt.", lost, HEALTHY);
 
     driver.forget("vol-orders");
+    // A legacy driver has not reported the deletion as such, so the monitor adds its own condition.
+    String missing = isLegacy ? INFERRED_DELETION + SEPARATOR + lost : lost;
     showStep(
-        "The driver no longer knows the volume of orders: that is not a recovery.", lost, HEALTHY);
+        "The driver no longer knows the volume of orders: that is not a recovery.",
+        missing,
+        HEALTHY);
 
     driver.healthy("vol-orders");
     showStep("The volume of orders is restored from a snapshot.", HEALTHY, HEALTHY);
@@ -218,7 +226,9 @@ final class DemoCommand implements Callable<Integer> {
             toMap(
                 Claim::name,
                 claim ->
-                    claim.health().conditions().stream().map(Object::toString).collect(joining())));
+                    claim.health().conditions().stream()
+                        .map(Object::toString)
+                        .collect(joining(SEPARATOR))));
   }
 
   /** Waits until the condition holds or the timeout has passed, and returns whether it holds. */

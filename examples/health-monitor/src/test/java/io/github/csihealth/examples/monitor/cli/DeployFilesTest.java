@@ -152,12 +152,7 @@ class DeployFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "annotations/kustomization.yaml",
-        "secrets/kustomization.yaml",
-        "sidecar/container.yaml"
-      })
+  @ValueSource(strings = {"secrets/kustomization.yaml", "sidecar/container.yaml"})
   void componentsSetOnlyExistingVariables(String file) throws IOException {
     Set<String> known =
         new CommandLine(RunCommand.class)

@@ -227,6 +227,12 @@ class AccessRealIT {
         .isNotEmpty()
         .extracting(request -> request.at("/responseStatus/code").asInt())
         .doesNotContain(401, 403);
+
+    // The permission to annotate PVCs is required only if the user asks for annotations.
+    assertExitsForLackOfPermission(
+        cluster.token("upstream"),
+        "no permission to patch persistentvolumeclaims",
+        "--annotate-claims");
   }
 
   @Test
@@ -277,10 +283,12 @@ class AccessRealIT {
     assertExitsForLackOfPermission("unknown", "401 Unauthorized");
   }
 
-  private void assertExitsForLackOfPermission(String token, String problem) throws Exception {
+  private void assertExitsForLackOfPermission(String token, String problem, String... flags)
+      throws Exception {
     String kubeconfig = KubeApiServer.kubeconfig(cluster.server.url(), token);
     try (var driver = FakeDriver.start()) {
-      var monitor = MonitorProcess.start(kubeconfig, driver.endpoint(), Duration.ofSeconds(1));
+      var monitor =
+          MonitorProcess.start(kubeconfig, driver.endpoint(), Duration.ofSeconds(1), flags);
       assertThat(monitor.exitCode()).as(monitor.output()).isEqualTo(Code.NO_PERMISSION.number);
       assertThat(monitor.output().lines().filter(line -> line.startsWith("error: ")))
           .singleElement(InstanceOfAssertFactories.STRING)

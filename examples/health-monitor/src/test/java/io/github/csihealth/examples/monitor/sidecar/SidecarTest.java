@@ -291,13 +291,14 @@ class SidecarTest {
       throws Exception {
     // The driver does not know this volume.
     server.boundClaim("shop", "data", driver.name(), "deleted");
-    start((flags + " --missing-volume-condition --list-volumes-interval=20ms").split(" "));
+    start((flags + " --list-volumes-interval=20ms").split(" "));
     try {
       if (isFound) {
         eventually("it is stored", () -> !server.claim("shop", "data").health().isHealthy());
       } else {
-        eventually("it polls", () -> driver.calls(CsiMethods.LIST_VOLUME_HEALTH) > 3);
-        assertThat(driver.calls(CsiMethods.GET_VOLUME_HEALTH)).isZero();
+        eventually("it is audited", () -> driver.calls(CsiMethods.GET_VOLUME_HEALTH) > 3);
+        assertThat(server.claim("shop", "data").health().isHealthy()).isTrue();
+        assertThat(server.list("events")).isEmpty();
       }
     } finally {
       assertThat(monitor.stop().code()).isZero();
