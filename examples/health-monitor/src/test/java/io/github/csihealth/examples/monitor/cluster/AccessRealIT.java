@@ -19,6 +19,8 @@ import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
 import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
 import io.fabric8.kubernetes.api.model.rbac.RoleBuilder;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.github.csihealth.examples.monitor.MonitorProcess;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
@@ -57,6 +59,18 @@ class AccessRealIT {
               events(monitor.namespace)
                   .equals(
                       Set.of("Warning VolumeHealthAbnormal 2", "Normal VolumeHealthRecovered 2")));
+      // With the feature gate, only the removal of an annotation uses the permission for that.
+      cluster
+          .admin
+          .persistentVolumeClaims()
+          .inNamespace(monitor.namespace)
+          .withName("data")
+          .patch(
+              PatchContext.of(PatchType.JSON_MERGE),
+              "{\"metadata\": {\"annotations\": {\"csihealth.github.io/health\": \"{}\"}}}");
+      monitor.until(
+          "the annotation is removed",
+          () -> !monitor.readClaim("data").annotations().containsKey("csihealth.github.io/health"));
       monitor.process().stop();
     }
     List<JsonNode> requests = cluster.requestsOf("audited");
