@@ -2,7 +2,6 @@ package io.github.csihealth.runtime.internal.monitor;
 
 import com.google.common.base.CaseFormat;
 import com.google.common.base.Stopwatch;
-import io.github.csihealth.csi.HealthPoller;
 import io.github.csihealth.runtime.internal.supervision.Durations;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -15,13 +14,17 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Measures the calls to a driver.
  *
+ * @param isAudit tests whether a call belongs to the poller's audit. Such calls fail for the
+ *     volumes of other nodes, or without secrets, so they do not count as health calls
  * @param onEnd runs when a call has ended
  */
-record CallMetrics(MetricStore metrics, Runnable onEnd) implements ClientInterceptor {
+record CallMetrics(MetricStore metrics, Predicate<CallOptions> isAudit, Runnable onEnd)
+    implements ClientInterceptor {
 
   /**
    * The methods that count as health calls. Besides the health RPCs, these are their equivalents
@@ -64,9 +67,7 @@ record CallMetrics(MetricStore metrics, Runnable onEnd) implements ClientInterce
       MethodDescriptor<?, ?> method, CallOptions options, Status status, Duration time) {
     metrics.recordGrpcCall("/" + method.getFullMethodName(), nameInGo(status.getCode()), time);
     String name = method.getBareMethodName();
-    // An audit's calls fail for the volumes of other nodes, or without secrets. That is no fault of
-    // the driver, and each volume that it leaves unchecked is counted as such.
-    if (name != null && HEALTH_CALLS.contains(name) && !HealthPoller.isAuditCall(options)) {
+    if (name != null && HEALTH_CALLS.contains(name) && !isAudit.test(options)) {
       metrics.recordHealthCall(name, status.isOk(), time);
     }
   }
