@@ -97,6 +97,7 @@ class LiveAlertsRealIT {
             server.kubeconfig(),
             driver.endpoint(),
             Duration.ofMillis(100),
+            "--annotate-claims=false", // So that a new monitor knows of no earlier fault.
             "--http-endpoint=127.0.0.1:" + port);
   }
 
