@@ -196,6 +196,19 @@ class CautiousAuditTest {
   }
 
   @Test
+  void samplesOfOneVolumeAlternateBetweenRepeatedAndNewCalls() {
+    poller = poller.withAuditSize(1);
+    bindHealthy(10);
+    driver.scriptGet("v0000", Status.NOT_FOUND);
+    var called = new ArrayList<String>();
+    driver.onGet(called::add);
+
+    poll(5);
+
+    assertThat(called).containsExactly("v0000", "v0001", "v0000", "v0002", "v0000");
+  }
+
+  @Test
   void aFaultThatTheListOmitsIsReportedUntilItEnds() {
     bindHealthy(3);
     driver.scriptGet("v0001", degraded("v0001", "Slow"));

@@ -15,6 +15,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.HealthPlace;
+import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ControllerSnapshot;
 import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
 import io.github.csihealth.reconcile.fixtures.FakeApiServer;
@@ -91,6 +92,20 @@ class DefaultAnnotationsTest {
     assertThat(fixture.warnings())
         .hasSizeBetween(1, 14)
         .allMatch(line -> line.contains("allow patch on persistentvolumeclaims"));
+  }
+
+  @Test
+  void anAnnotationThatAWebhookDropsIsTriedOnlyEveryFiveMinutes() {
+    fixture.api.disableGate();
+    fixture.create("data");
+    var unchanged = new ApiAnswer(200, Map.of(), fixture.api.claimJson("data").toString());
+    fixture.respondIf(ClaimControllerFixture::isAnnotationPatch, unchanged);
+
+    fixture.report("data", LOST);
+    fixture.runSeconds(299);
+
+    assertThat(fixture.sent(PATCHES)).as("the status and the annotation").hasSize(2);
+    assertThat(snapshot().failingWrites()).isZero();
   }
 
   @Test
@@ -227,5 +242,6 @@ class DefaultAnnotationsTest {
     fixture.reportAndSettle("data", degraded("Slow:" + "y".repeat(1000)));
 
     assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.sent(PATCHES)).noneMatch(sent -> sent.request().body().contains("yyy"));
   }
 }

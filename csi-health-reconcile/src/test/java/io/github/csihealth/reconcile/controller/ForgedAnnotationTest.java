@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
 import java.time.Duration;
@@ -126,6 +127,20 @@ class ForgedAnnotationTest {
 
     assertThat(reasonsIn(ANNOTATION)).containsExactly("Lost", "Slow");
     assertThat(fixture.healthInSnapshot("data")).isEqualTo(SLOW.conditions());
+  }
+
+  @Test
+  void anAnnotationIsForgottenOnceAnotherWriterHasStoredHealthInTheStatus() {
+    forgeDataLoss();
+    start(/* annotates= */ true);
+    fixture.reportAndSettle("data", UNKNOWN);
+
+    String healthy = VolumeHealthStatus.reportedHealthy(fixture.now()).toJson();
+    fixture.api.patch("data", "{'status': {'healthStatus': %s}}".formatted(healthy));
+    fixture.runSeconds(60);
+
+    assertThat(reasonsIn(STATUS)).isEmpty();
+    assertThat(fixture.healthInSnapshot("data")).isEmpty();
   }
 
   @Test

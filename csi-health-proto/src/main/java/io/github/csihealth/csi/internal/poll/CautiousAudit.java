@@ -71,9 +71,6 @@ public final class CautiousAudit {
 
   /** Records the per-volume calls that a poll has made for other reasons. */
   void recordOtherCalls(GetResults<String> responses) {
-    if (options.auditSize() == 0) {
-      return;
-    }
     responses.reports().forEach(this::recordFound);
     // After an outage, each of many volumes would wait long for its next call.
     boolean looksLikeOutage =
