@@ -22,11 +22,14 @@ public final class HealthyClusterBenchmark {
 
   private HealthyClusterBenchmark() {}
 
-  /** Takes the number of PVCs, and the path of the Go sidecar. */
+  /** Takes the number of PVCs, and optionally the path of the Go sidecar. */
   public static void main(String[] args) throws Exception {
-    checkArgument(args.length == 2, "pass the number of PVCs, and the path of the Go sidecar");
+    checkArgument(
+        args.length > 0, "pass the number of PVCs, and optionally the path of the Go sidecar");
     Map<String, List<String>> commands = MonitorProcess.builds("run");
-    commands.put(GO, List.of(args[1], "--events"));
+    if (args.length > 1) {
+      commands.put(GO, List.of(args[1], "--events"));
+    }
     try (var cluster = new BenchmarkCluster()) {
       cluster.addHealthyClaims(Integer.parseInt(args[0]));
       LongSupplier lists = () -> cluster.lists(/* unhealthyVolumes= */ 0);
