@@ -15,6 +15,7 @@ import io.github.csihealth.examples.monitor.Shell;
 import io.github.csihealth.examples.monitor.cluster.Binder;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
+import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
@@ -148,7 +149,11 @@ final class Cluster implements AutoCloseable {
   }
 
   Set<VolumeHealthCondition> claimHealth(String name) {
-    return Set.copyOf(Claim.parse(client.raw(CLAIMS + name)).health().conditions());
+    return claimHealth(name, HealthPlace.STATUS);
+  }
+
+  Set<VolumeHealthCondition> claimHealth(String name, HealthPlace place) {
+    return Set.copyOf(Claim.parse(client.raw(CLAIMS + name)).healthIn(place).conditions());
   }
 
   /** The conditions of the pod's only volume. */

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.storage.CSINode;
+import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
@@ -188,6 +189,9 @@ class Kep1432TestPlan {
       } else {
         assertThat(cluster.node().calls("NodeGetVolumeHealth", "OK")).isZero();
       }
+      eventually(
+          "the annotation has the health",
+          () -> cluster.claimHealth(late, HealthPlace.ANNOTATION).contains(REPLICA_DOWN));
       assertThat(cluster.claimHealth(late)).isEmpty();
       assertThat(cluster.podHealth(late)).isEmpty();
       assertThatFaultsAreStored();
