@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.time.Clock;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -7,8 +8,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
@@ -22,11 +26,22 @@ import java.util.concurrent.ScheduledExecutorService;
  * clock.scheduler().scheduleWithFixedDelay(operator::look, 0, 30, SECONDS);
  * clock.advance(Duration.ofMinutes(10)); // The task has run 21 times.
  * }</pre>
+ *
+ * <p>A task that throws fails the test, because code that has crashed would otherwise pass every
+ * assertion that it does nothing. If a task is meant to throw, see {@link
+ * #keepingFailuresInFutures}.
  */
 public final class ManualClock extends Clock {
 
+  private static final int MAX_SUPPRESSED_FAILURES = 10;
+
   /** The pending tasks of all schedulers, earliest first. This clock's lock guards all fields. */
   private final PriorityQueue<ManualScheduler.Task<?>> tasks = new PriorityQueue<>();
+
+  /** The exceptions that nobody has read from the futures of their tasks, oldest first. */
+  private final Map<Future<?>, Throwable> unreadFailures = new LinkedHashMap<>();
+
+  private boolean keepsFailuresInFutures;
 
   private Instant now;
 
@@ -36,6 +51,42 @@ public final class ManualClock extends Clock {
   /** Creates a clock in UTC that starts at the given time. */
   public ManualClock(Instant start) {
     this.now = start;
+  }
+
+  /**
+   * Stops {@link #advance} from throwing if a task throws, so that the test can read the exception
+   * from the task's future. The clocks of {@code CsiHealthExtension} and {@code ClusterHistory} are
+   * in this mode, and both call {@link #assertNoTaskFailed} when the test ends.
+   *
+   * @return this clock
+   */
+  @CanIgnoreReturnValue
+  public synchronized ManualClock keepingFailuresInFutures() {
+    keepsFailuresInFutures = true;
+    return this;
+  }
+
+  /**
+   * Throws if a task has thrown, unless its exception has been read with {@link Future#get} or
+   * {@link Future#exceptionNow}. Each exception is reported only once.
+   *
+   * @throws AssertionError with the first such exception as its cause, and the next ones suppressed
+   */
+  public synchronized void assertNoTaskFailed() {
+    if (unreadFailures.isEmpty()) {
+      return;
+    }
+    List<Throwable> failures = List.copyOf(unreadFailures.values());
+    unreadFailures.clear();
+    var error =
+        new AssertionError(
+            "A task on the ManualClock has thrown %s. If it is meant to throw, %sread the exception with get() on its future"
+                .formatted(
+                    failures.getFirst(),
+                    keepsFailuresInFutures ? "" : "call keepingFailuresInFutures(), and "),
+            failures.getFirst());
+    failures.stream().skip(1).limit(MAX_SUPPRESSED_FAILURES).forEach(error::addSuppressed);
+    throw error;
   }
 
   @Override
@@ -53,6 +104,8 @@ public final class ManualClock extends Clock {
    * @return the new time
    * @throws IllegalArgumentException if the new time would be outside the range of {@link Instant}.
    *     The clock is then unchanged, and no task has run
+   * @throws AssertionError if a task has thrown, unless the clock is {@link
+   *     #keepingFailuresInFutures}. The clock has then advanced, and all due tasks have run
    */
   public Instant advance(Duration time) {
     checkRange(time);
@@ -67,7 +120,11 @@ public final class ManualClock extends Clock {
       synchronized (this) {
         next = tasks.peek();
         if (next == null || !isDueWithin(next, remaining)) {
-          return moveForward(remaining);
+          Instant end = moveForward(remaining);
+          if (!keepsFailuresInFutures) {
+            assertNoTaskFailed();
+          }
+          return end;
         }
         Duration wait = next.dueAtElapsed().minus(elapsed);
         if (!wait.isNegative()) { // An overdue task must not set the clock back.
@@ -116,8 +173,8 @@ public final class ManualClock extends Clock {
    * scheduler down cancels its pending tasks.
    *
    * <p>As with any scheduler, a repeating task that throws does not run again, and its future holds
-   * the exception. The clock prints a warning to {@link System#err}, but {@code advance} does not
-   * throw.
+   * the exception. The clock cannot see an exception that the task itself catches, as the tasks of
+   * {@code CompletableFuture.runAsync} do.
    */
   public ScheduledExecutorService scheduler() {
     return new ManualScheduler(this);
@@ -129,6 +186,14 @@ public final class ManualClock extends Clock {
 
   synchronized void add(ManualScheduler.Task<?> task) {
     tasks.add(task);
+  }
+
+  synchronized void recordFailure(Future<?> task, Throwable failure) {
+    unreadFailures.put(task, failure);
+  }
+
+  synchronized void markFailureAsRead(Future<?> task) {
+    unreadFailures.remove(task);
   }
 
   /** Removes and returns the pending tasks of a scheduler. */

@@ -130,6 +130,7 @@ class ManualClockTest {
           throw new IllegalStateException("no answer");
         };
     var future = scheduler.scheduleWithFixedDelay(failing, 1, 1, MINUTES);
+    clock.keepingFailuresInFutures();
     clock.advance(Duration.ofMinutes(5));
     assertThat(runs).containsExactly("failing 12:01");
     assertThatThrownBy(future::get).hasRootCauseMessage("no answer");

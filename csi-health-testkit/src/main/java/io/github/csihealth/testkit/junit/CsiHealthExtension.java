@@ -33,7 +33,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  *
  * <p>The kubelet belongs to the node {@code node-a}, and connects the injected driver and server.
  * The server and the kubelet use the injected clock, which shows 2026-01-01T00:00:00Z until the
- * test moves it.
+ * test moves it. If a task on the clock's scheduler throws, the test fails when it ends, unless it
+ * has read the exception from the task's future.
  *
  * <p>{@code @BeforeEach} and {@code @AfterEach} methods get the same instances as their test.
  * Instances that are injected into a {@code @BeforeAll} method or a constructor are shared by all
@@ -111,7 +112,8 @@ public final class CsiHealthExtension implements ParameterResolver {
       var kubelet = FakeKubelet.of("node-a", driver.channel(), server).withClock(clock);
       return new Resource(kubelet, () -> {});
     }
-    return new Resource(new ManualClock(START), () -> {});
+    ManualClock clock = new ManualClock(START).keepingFailuresInFutures();
+    return new Resource(clock, clock::assertNoTaskFailed);
   }
 
   /** An injected instance, which JUnit closes at the end of its test or class. */

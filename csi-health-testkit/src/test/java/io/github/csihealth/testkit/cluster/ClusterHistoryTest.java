@@ -4,6 +4,7 @@ import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 import static io.github.csihealth.testkit.arbitraries.Distributions.requirePercent;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import io.github.csihealth.model.Claim;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -56,6 +58,18 @@ class ClusterHistoryTest {
               return scheduler::shutdown;
             },
             cluster -> assertThat(runs.getAndSet(0)).isPositive());
+  }
+
+  @Property(tries = 5)
+  void anOperatorThatHasCrashedFailsTheHistory(@ForAll ClusterHistory history) {
+    Function<LiveCluster, AutoCloseable> crashing =
+        cluster -> {
+          var scheduler = cluster.clock().scheduler();
+          scheduler.execute(() -> cluster.server().claim("shop", "dta"));
+          return scheduler::shutdown;
+        };
+    assertThatThrownBy(() -> history.play(crashing, cluster -> {}))
+        .hasMessageContainingAll("A task on the ManualClock", "dta");
   }
 
   @Property(tries = 200)

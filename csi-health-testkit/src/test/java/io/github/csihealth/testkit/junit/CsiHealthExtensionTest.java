@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.junit;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import io.github.csihealth.model.Claim;
@@ -136,6 +137,36 @@ class CsiHealthExtensionTest {
       var ages = new ConditionAges();
       ages.observe(claim, clock.instant());
       assertThat(ages.since(claim, INACCESSIBLE)).contains(failure);
+    }
+  }
+
+  @Test
+  void aTestFailsIfATaskOnTheClockHasThrown() {
+    assertThatThrownBy(() -> runAndCountPassedTests(WithCrashedTask.class))
+        .hasRootCauseInstanceOf(NumberFormatException.class);
+  }
+
+  @ExtendWith(CsiHealthExtension.class)
+  static class WithCrashedTask {
+    @Test
+    void test(ManualClock clock) {
+      var _ = clock.scheduler().submit(() -> Integer.parseInt("x"));
+      clock.advance(Duration.ZERO);
+    }
+  }
+
+  @Test
+  void aTestPassesIfItReadsTheExceptionOfItsTask() {
+    assertThat(runAndCountPassedTests(WithExpectedCrash.class)).isEqualTo(1);
+  }
+
+  @ExtendWith(CsiHealthExtension.class)
+  static class WithExpectedCrash {
+    @Test
+    void test(ManualClock clock) {
+      var task = clock.scheduler().submit(() -> Integer.parseInt("x"));
+      clock.advance(Duration.ZERO);
+      assertThatThrownBy(task::get).hasRootCauseInstanceOf(NumberFormatException.class);
     }
   }
 
