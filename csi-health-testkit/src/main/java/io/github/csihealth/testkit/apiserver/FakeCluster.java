@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.annotations.VisibleForTesting;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.github.csihealth.testkit.ManualClock;
+import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
 import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,6 +85,8 @@ public final class FakeCluster implements AutoCloseable {
   private enum Controller {
     LOST_NODES,
     STATEFUL_SETS,
+    GARBAGE_COLLECTOR,
+    CLAIM_PROTECTION,
     VOLUMES,
     POD_STARTUP,
     /** Unlike the other controllers, the monitor polls, and does not react to each change. */
@@ -93,6 +96,8 @@ public final class FakeCluster implements AutoCloseable {
   private final InMemoryApiServer server;
   private final FakeNodes nodes;
   private final FakeVolumes volumes;
+  private final ClaimProtection protection;
+  private final FakeGarbageCollector garbageCollector;
   private final List<ScheduledExecutorService> schedulers = new ArrayList<>();
   private final Map<Controller, Runnable> enabledControllers = new ConcurrentHashMap<>();
   private final FakeMonitor monitor;
@@ -105,13 +110,21 @@ public final class FakeCluster implements AutoCloseable {
   /** Whether a watched object has changed since the last round. Guarded by the server's lock. */
   private boolean hasWork;
 
+  /** A StatefulSet that would have deleted PVCs if its controller had been enabled. */
+  private volatile @Nullable ObjectKey unsimulatedStatefulSet;
+
   private FakeCluster(InMemoryApiServer server) {
     this.server = server;
     nodes = new FakeNodes(server);
     volumes = new FakeVolumes(server, nodes);
+    protection = new ClaimProtection(server);
+    garbageCollector = new FakeGarbageCollector(server);
     monitor = new FakeMonitor(server, nodes);
     server.onChange(this::observe);
     server.addControllers(() -> runAndRecordFailure(this::runUntilIdle));
+    // Otherwise the background thread would decide whether a deletion by the test finds a
+    // finalizer.
+    server.afterCreateOrDelete(() -> runIfEnabled(Controller.CLAIM_PROTECTION));
     syncPeriodically(
         Executors.newSingleThreadScheduledExecutor(
             new ThreadFactoryBuilder().setNameFormat("fake-cluster").setDaemon(true).build()),
@@ -130,11 +143,22 @@ public final class FakeCluster implements AutoCloseable {
   }
 
   private void observe(ObjectStore.Change change) {
-    hasWork |= needsRound(change);
     volumes.observe(change);
+    protection.observe(change);
+    garbageCollector.observe(change);
+    hasWork |= needsRound(change) || hasGarbage();
+    if (!enabledControllers.containsKey(Controller.STATEFUL_SETS)
+        && ClaimRetention.deletesClaims(change)) {
+      unsimulatedStatefulSet = change.key();
+    }
     if (enabledControllers.containsKey(Controller.VOLUMES)) {
       volumes.recordIfDestroyed(change);
     }
+  }
+
+  private boolean hasGarbage() {
+    return enabledControllers.containsKey(Controller.GARBAGE_COLLECTOR)
+        && garbageCollector.hasWork();
   }
 
   /** Returns whether a change affects anything that the controllers read. */
@@ -198,11 +222,17 @@ public final class FakeCluster implements AutoCloseable {
    * #DRIVER}. Unlike Kubernetes, the cluster adds no annotations to the PVC when it binds it, such
    * as {@code pv.kubernetes.io/bind-completed}.
    *
-   * <p>As in Kubernetes, a deleted PVC then stays Terminating while a scheduled pod uses it. Once
-   * the PVC is gone, its PV becomes Released and is {@linkplain #destroyedVolumes destroyed},
-   * unless you have changed its reclaim policy from Delete.
+   * <p>As in Kubernetes, each PVC then gets a finalizer, which keeps a deleted PVC Terminating
+   * while a scheduled pod uses it. Once the PVC is gone, its PV becomes Released and is {@linkplain
+   * #destroyedVolumes destroyed}, unless you have changed its reclaim policy from Delete.
+   *
+   * <p>This method also enables garbage collection. An object is deleted once the cluster has seen
+   * the deletion of all its owners, or of its Namespace. An owner that never existed counts as
+   * present.
    */
   public FakeCluster bindNewClaims() {
+    enabledControllers.put(Controller.GARBAGE_COLLECTOR, garbageCollector::sync);
+    enabledControllers.put(Controller.CLAIM_PROTECTION, protection::sync);
     return enable(Controller.VOLUMES, volumes::sync);
   }
 
@@ -218,22 +248,27 @@ public final class FakeCluster implements AutoCloseable {
 
   /**
    * Returns the PersistentVolumes that have been reclaimed or deleted, each in the form {@code
-   * <volume> of PVC <namespace>/<name>}. It calls {@link #sync} first.
+   * <volume> of PVC <namespace>/<name>}. It first runs the controllers until they are idle.
    *
-   * <p>Only a PV with the reclaim policy {@code Delete} is reclaimed. The PV of {@link
-   * InMemoryApiServer#boundClaim} has no policy, so set one to have it checked. A StatefulSet's
-   * {@code persistentVolumeClaimRetentionPolicy} is ignored, so scaling down deletes no PVC. There
-   * is no garbage collection either, so the pods of a deleted StatefulSet keep protecting their
-   * PVCs.
+   * <p>A PV is reclaimed if it has the reclaim policy {@code Delete} and its PVC is gone. A PVC
+   * that is still Terminating, because a pod uses it, has not lost its volume yet.
    *
-   * @throws IllegalStateException if {@link #bindNewClaims} is not enabled, because no volumes are
-   *     reclaimed without it
+   * @throws IllegalStateException if the cluster cannot tell, because {@link #bindNewClaims} is not
+   *     enabled, or because the retention policy of a StatefulSet has applied before {@link
+   *     #runStatefulSets} was enabled
    */
   public List<String> destroyedVolumes() {
     checkState(
         enabledControllers.containsKey(Controller.VOLUMES),
         "this cluster reclaims no volumes; call bindNewClaims()");
+    ObjectKey set = unsimulatedStatefulSet;
+    if (set != null) {
+      throw new IllegalStateException(
+          "StatefulSet %s/%s was scaled down or deleted, and its persistentVolumeClaimRetentionPolicy deletes PVCs then. Call runStatefulSets() before that, so that the cluster follows the policy"
+              .formatted(set.namespace(), set.name()));
+    }
     sync();
+    runUntilIdle();
     return volumes.destroyed();
   }
 
@@ -268,8 +303,12 @@ public final class FakeCluster implements AutoCloseable {
    * Enables the StatefulSet controller, which creates and deletes pods to match the replica count,
    * and creates their PVCs. It handles all replicas at once, unless a StatefulSet sets {@code
    * podManagementPolicy: OrderedReady}: then it creates a pod only while those before it are Ready.
+   *
+   * <p>It follows the {@code persistentVolumeClaimRetentionPolicy}, and enables garbage collection
+   * as {@link #bindNewClaims} does.
    */
   public FakeCluster runStatefulSets() {
+    enabledControllers.put(Controller.GARBAGE_COLLECTOR, garbageCollector::sync);
     return enable(Controller.STATEFUL_SETS, new FakeStatefulSets(server)::sync);
   }
 

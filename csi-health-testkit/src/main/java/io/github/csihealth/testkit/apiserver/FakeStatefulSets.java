@@ -9,6 +9,7 @@ import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
+import io.github.csihealth.testkit.internal.apiserver.base.Owners;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -18,22 +19,26 @@ final class FakeStatefulSets {
 
   private final InMemoryApiServer server;
   private final FakeObjects objects;
+  private final ClaimRetention retention;
 
   FakeStatefulSets(InMemoryApiServer server) {
     this.server = server;
     objects = new FakeObjects(server);
+    retention = new ClaimRetention(server);
   }
 
   /** Reconciles each StatefulSet once. The caller holds the server's lock. */
   void sync() {
     for (ObjectNode set : server.storedObjects(STATEFUL_SETS)) {
-      Set<String> podNames = desiredPodNames(set);
-      deleteSurplusPods(set, podNames);
-      createReplicas(set, podNames);
+      if (!FakeObjects.isTerminating(set)) {
+        Set<String> podNames = desiredPodNames(set);
+        createReplicas(set, podNames);
+        syncExistingPods(set, podNames);
+      }
     }
   }
 
-  private static Set<String> desiredPodNames(ObjectNode set) {
+  static Set<String> desiredPodNames(ObjectNode set) {
     long firstOrdinal = set.at("/spec/ordinals/start").asLong();
     var names = new LinkedHashSet<String>();
     for (long i = 0; i < set.at("/spec/replicas").asLong(DEFAULT_REPLICAS); i++) {
@@ -42,18 +47,17 @@ final class FakeStatefulSets {
     return names;
   }
 
-  private void deleteSurplusPods(ObjectNode set, Set<String> desiredNames) {
+  /** Applies the retention policy to the PVCs of each pod, and deletes the surplus pods. */
+  private void syncExistingPods(ObjectNode set, Set<String> desiredNames) {
     for (ObjectNode pod : server.storedObjects(PODS)) {
-      if (isOwnedBy(pod, set) && !desiredNames.contains(Json.metadata(pod, "name"))) {
-        objects.delete(PODS, pod);
+      if (Owners.isOwnedBy(pod, set)) {
+        boolean isSurplus = !desiredNames.contains(Json.metadata(pod, "name"));
+        retention.updateOwners(set, pod, isSurplus);
+        if (isSurplus) {
+          objects.delete(PODS, pod);
+        }
       }
     }
-  }
-
-  private static boolean isOwnedBy(ObjectNode pod, ObjectNode set) {
-    return pod.at("/metadata/ownerReferences")
-        .findValuesAsText("uid")
-        .contains(Json.metadata(set, "uid"));
   }
 
   private void createReplicas(ObjectNode set, Set<String> podNames) {
@@ -81,13 +85,7 @@ final class FakeStatefulSets {
     String namespace = Json.metadata(set, "namespace");
     ObjectNode pod = fromTemplate(set.at("/spec/template"), "Pod", namespace, name);
     objectAt(pod, "/metadata/labels").put("statefulset.kubernetes.io/pod-name", name);
-    arrayAt(pod, "/metadata/ownerReferences")
-        .addObject()
-        .put("apiVersion", "apps/v1")
-        .put("kind", "StatefulSet")
-        .put("name", Json.metadata(set, "name"))
-        .put("uid", Json.metadata(set, "uid"))
-        .put("controller", true);
+    arrayAt(pod, "/metadata/ownerReferences").add(Owners.referenceTo(set));
     for (JsonNode template : set.at("/spec/volumeClaimTemplates")) {
       String claim = Json.metadata(template, "name") + "-" + name;
       arrayAt(pod, "/spec/volumes")

@@ -3,13 +3,16 @@ package io.github.csihealth.testkit.apiserver;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.VOLUMES;
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_NAMESPACE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
 import io.github.csihealth.testkit.internal.VolumeObjects;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
 import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,13 +21,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Provisions, protects and reclaims the volumes of a {@link FakeCluster}. {@link #sync} and the
- * methods that take a change run under the server's lock, and any thread may call the other
- * methods.
+ * Provisions and reclaims the volumes of a {@link FakeCluster}. {@link #sync} and the methods that
+ * take a change run under the server's lock, and any thread may call the other methods.
  */
 final class FakeVolumes {
-  private static final String PROTECTION_FINALIZER = "kubernetes.io/pvc-protection";
-
   private final InMemoryApiServer server;
   private final FakeObjects objects;
   private final FakeNodes nodes;
@@ -32,14 +32,14 @@ final class FakeVolumes {
   /** A description of each destroyed PV, by its UID, oldest first. */
   private final Map<String, String> destroyed = Collections.synchronizedMap(new LinkedHashMap<>());
 
-  /** The PVCs that are unbound or Terminating. {@link #sync} has nothing to do for the others. */
+  /** The PVCs that wait for a volume. {@link #sync} has nothing to do for the others. */
   private final Map<ObjectKey, ObjectNode> pendingClaims = new TreeMap<>();
 
   /** The PVs that were created or changed since the last {@link #sync}. */
   private final Map<ObjectKey, ObjectNode> changedVolumes = new TreeMap<>();
 
-  /** Whether a PVC was removed since the last {@link #sync}. Any PV may have referred to it. */
-  private boolean wasClaimRemoved;
+  /** The PVCs that were removed since the last {@link #sync}. Any PV may have referred to them. */
+  private final List<ObjectNode> removedClaims = new ArrayList<>();
 
   private volatile boolean provisionsLocalVolumes;
 
@@ -64,7 +64,7 @@ final class FakeVolumes {
     if (resource.equals(CLAIMS)) {
       pendingClaims.remove(change.key());
       if (change.isDeletion()) {
-        wasClaimRemoved = true;
+        removedClaims.add(change.after());
       } else if (isPending(change.after())) {
         pendingClaims.put(change.key(), change.after());
       }
@@ -78,7 +78,7 @@ final class FakeVolumes {
   }
 
   private static boolean isPending(ObjectNode claim) {
-    return FakeObjects.isTerminating(claim) || claim.at("/spec/volumeName").asText().isEmpty();
+    return !FakeObjects.isTerminating(claim) && claim.at("/spec/volumeName").asText().isEmpty();
   }
 
   /** Records a PV that has been removed, whoever has deleted it. */
@@ -88,24 +88,44 @@ final class FakeVolumes {
     }
   }
 
-  /** Lets unused Terminating PVCs disappear, binds new PVCs, and reclaims PVs without a PVC. */
+  /** Binds new PVCs, and reclaims PVs without a PVC. */
   void sync() {
-    for (ObjectNode claim : List.copyOf(pendingClaims.values())) {
-      if (!FakeObjects.isTerminating(claim)) {
-        provision(claim);
-      } else if (!isUsedByScheduledPod(claim)) {
-        objects.removeFinalizer(CLAIMS, claim, PROTECTION_FINALIZER);
-      }
-    }
+    List.copyOf(pendingClaims.values()).forEach(this::provision);
+    removedClaims.forEach(this::completeBinding);
     List<ObjectNode> volumes =
-        wasClaimRemoved ? server.storedObjects(VOLUMES) : List.copyOf(changedVolumes.values());
+        removedClaims.isEmpty()
+            ? List.copyOf(changedVolumes.values())
+            : server.storedObjects(VOLUMES);
     volumes.forEach(this::reclaim);
     changedVolumes.clear();
-    wasClaimRemoved = false;
+    removedClaims.clear();
   }
 
-  private boolean isUsedByScheduledPod(ObjectNode claim) {
-    return objects.podsUsing(claim).stream().anyMatch(pod -> !pod.nodeName().isEmpty());
+  /**
+   * Records on a PV that it was bound to this PVC, if only the PVC said so. Fixtures often omit the
+   * PV's phase or {@code claimRef}, which Kubernetes would have filled in.
+   */
+  private void completeBinding(ObjectNode claim) {
+    String volumeName = claim.at("/spec/volumeName").asText();
+    Optional<ObjectNode> volume = server.storedObject(VOLUMES, NO_NAMESPACE, volumeName);
+    if (volume.isEmpty() || !claim.at("/status/phase").asText().equals("Bound")) {
+      return;
+    }
+    JsonNode reference = volume.get().at("/spec/claimRef");
+    Map<String, String> expected =
+        Maps.toMap(List.of("namespace", "name", "uid"), field -> Json.metadata(claim, field));
+    boolean isForAnotherClaim =
+        expected.entrySet().stream()
+            .anyMatch(field ->
+                !reference.path(field.getKey()).asText(field.getValue()).equals(field.getValue()));
+    if (!isForAnotherClaim && !isReleased(volume.get())) {
+      objects.patch(VOLUMES, volume.get(), "spec", Map.of("claimRef", expected));
+      objects.patch(VOLUMES, volume.get(), "status", Map.of("phase", "Bound"));
+    }
+  }
+
+  private static boolean isReleased(ObjectNode volume) {
+    return volume.at("/status/phase").asText().equals("Released");
   }
 
   private void provision(ObjectNode claim) {
@@ -125,7 +145,6 @@ final class FakeVolumes {
       FakeNodes.pin(volume, node.get());
     }
     server.create(Json.write(volume));
-    objects.addFinalizer(CLAIMS, claim, PROTECTION_FINALIZER);
     objects.patch(CLAIMS, claim, "spec", Map.of("volumeName", name));
     objects.patch(CLAIMS, claim, "status", Map.of("phase", "Bound"));
   }
@@ -133,7 +152,7 @@ final class FakeVolumes {
   /** Releases a PV whose PVC is gone, and destroys a Released PV if its policy is Delete. */
   private void reclaim(ObjectNode volume) {
     String phase = volume.at("/status/phase").asText();
-    boolean isReleased = phase.equals("Released");
+    boolean isReleased = isReleased(volume);
     if (phase.equals("Bound") && hasLostItsClaim(volume)) {
       objects.patch(VOLUMES, volume, "status", Map.of("phase", "Released"));
       isReleased = true;

@@ -3,6 +3,7 @@ package io.github.csihealth.testkit.apiserver;
 import static com.google.common.base.Preconditions.checkState;
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
 import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_NAMESPACE;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -48,6 +49,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -117,8 +119,10 @@ import java.util.stream.Stream;
  *       $patch} and {@code $retainKeys} for the enclosing status. Others are rejected with HTTP
  *       415.
  *   <li>Protobuf requests are rejected, as are dry runs other than deletions and evictions.
- *   <li>A deletion ignores the grace period and the propagation policy. It always responds with the
- *       object, where a real server responds with a {@code Status} for many resources.
+ *   <li>A deletion ignores the grace period, treats the propagation policy {@code Foreground} like
+ *       {@code Background}, and for {@code Orphan} removes the owner references itself. It always
+ *       responds with the object, where a real server responds with a {@code Status} for many
+ *       resources.
  *   <li>Only custom resources and those of the groups {@code apps}, {@code batch} and {@code
  *       policy} get a {@code generation}. It rises when the spec changes, and when a deletion
  *       begins.
@@ -154,6 +158,7 @@ public final class InMemoryApiServer implements AutoCloseable {
   private final FaultPlan faults = new FaultPlan();
   private final Queue<ApiRequest> requests = new ConcurrentLinkedQueue<>();
   private final Queue<String> rejections = new ConcurrentLinkedQueue<>();
+  private final List<Runnable> afterCreateOrDelete = new CopyOnWriteArrayList<>();
   private final Writes writes;
   private final HealthSetter health;
   private final RequestRouter router;
@@ -170,6 +175,10 @@ public final class InMemoryApiServer implements AutoCloseable {
 
   InstantSource clock() {
     return clock;
+  }
+
+  ObjectStore store() {
+    return store;
   }
 
   private void recordRequest(Request received, int code, String rejection) {
@@ -218,6 +227,11 @@ public final class InMemoryApiServer implements AutoCloseable {
   /** Runs the controllers before and after each HTTP request, while the server's lock is held. */
   void addControllers(Runnable runUntilIdle) {
     router.addControllers(runUntilIdle);
+  }
+
+  /** Runs the action at the end of {@link #create} and {@link #delete}, under the server's lock. */
+  void afterCreateOrDelete(Runnable action) {
+    afterCreateOrDelete.add(action);
   }
 
   private List<Deletion> deletions() {
@@ -329,9 +343,17 @@ public final class InMemoryApiServer implements AutoCloseable {
    */
   public String create(String json) {
     JsonNode given = callTranslatingErrors(() -> Json.parse(json));
-    JsonNode stored = callTranslatingErrors(() -> writes.createAsGiven(given));
-    warnOfDroppedConditions(given, stored);
-    return Json.write(stored);
+    return store.exclusively(() -> {
+      ObjectNode created = callTranslatingErrors(() -> writes.createAsGiven(given));
+      warnOfDroppedConditions(given, created);
+      afterCreateOrDelete.forEach(Runnable::run);
+      var key =
+          new ObjectKey(
+              types.of(created),
+              Json.metadata(created, "namespace"),
+              Json.metadata(created, "name"));
+      return Json.write(store.get(key).orElse(created));
+    });
   }
 
   /**
@@ -360,11 +382,15 @@ public final class InMemoryApiServer implements AutoCloseable {
    * @return whether the object existed
    */
   public boolean delete(String resource, String namespace, String name) {
-    ObjectKey key = key(resource, namespace, name);
+    return delete(key(resource, namespace, name));
+  }
+
+  boolean delete(ObjectKey key) {
     return store.exclusively(() -> {
       boolean exists = store.get(key).isPresent();
       if (exists) {
         writes.delete(key, DeleteOptions.NONE);
+        afterCreateOrDelete.forEach(Runnable::run);
       }
       return exists;
     });
@@ -424,11 +450,11 @@ public final class InMemoryApiServer implements AutoCloseable {
   }
 
   /**
-   * Creates a PVC without health and a CSI PersistentVolume, bound to each other. The volume has no
-   * reclaim policy, so a {@link FakeCluster} does not destroy it when the PVC is deleted.
+   * Creates a PVC without health and a CSI PersistentVolume, bound to each other. Like a
+   * dynamically provisioned volume, it has the reclaim policy {@code Delete}.
    *
-   * <p>Unlike a real PVC, this one has no annotations and no {@code kubernetes.io/pvc-protection}
-   * finalizer. A deletion therefore removes it immediately, even while a pod uses it.
+   * <p>Unlike a real PVC, this one has no annotations. It gets the {@code
+   * kubernetes.io/pvc-protection} finalizer only from {@link FakeCluster#bindNewClaims}.
    *
    * @param driver the name of the CSI driver, for {@code spec.csi.driver}
    * @param volumeHandle the driver's ID of the volume, for {@code spec.csi.volumeHandle}
@@ -440,7 +466,9 @@ public final class InMemoryApiServer implements AutoCloseable {
     String volumeName = "pvc-" + claimUid;
     var objects = new VolumeObjects(namespace, claimName, claimUid);
     create(objects.claim(volumeName, "Bound", VolumeHealthStatus.ABSENT).toString());
-    create(objects.volume(volumeName, driver, volumeHandle, "Bound").toString());
+    ObjectNode volume = objects.volume(volumeName, driver, volumeHandle, "Bound");
+    objectAt(volume, "/spec").put("persistentVolumeReclaimPolicy", "Delete");
+    create(volume.toString());
     return new BoundClaim(claimUid, volumeName);
   }
 

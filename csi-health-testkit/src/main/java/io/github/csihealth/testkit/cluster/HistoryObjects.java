@@ -1,8 +1,10 @@
 package io.github.csihealth.testkit.cluster;
 
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import static io.github.csihealth.testkit.internal.VolumeObjects.PROTECTION_FINALIZER;
 import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_NAMESPACE;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterators;
 import io.github.csihealth.model.Claim;
@@ -36,8 +38,12 @@ record HistoryObjects(InMemoryApiServer server, ManualClock clock) {
         && server.get(VOLUMES, NO_NAMESPACE, claim.get().volumeName()).isPresent();
   }
 
-  boolean hasFinalizers(LiveCluster.Key key) {
-    return !claim(key).at("/metadata/finalizers").isEmpty()
+  /** Whether the PVC is Terminating, or it or its PV has a finalizer other than PVC protection. */
+  boolean isHeldByAController(LiveCluster.Key key) {
+    JsonNode metadata = claim(key).path("metadata");
+    return metadata.has("deletionTimestamp")
+        || Json.elements(metadata.path("finalizers"))
+            .anyMatch(name -> !name.asText().equals(PROTECTION_FINALIZER))
         || !volume(key).at("/metadata/finalizers").isEmpty();
   }
 
@@ -59,10 +65,11 @@ record HistoryObjects(InMemoryApiServer server, ManualClock clock) {
         "{\"status\": {\"healthStatus\": %s}}".formatted(healthJson));
   }
 
-  /** Gives the PV the reclaim policy of a dynamically provisioned volume, unless it has one. */
-  void defaultToDeletePolicy(LiveCluster.Key key) {
-    if (!volume(key).path("spec").has(RECLAIM_POLICY)) {
-      setPolicy(volumeName(key), "Delete");
+  /** Keeps a PV from being reclaimed if its PVC is already gone. */
+  void retainIfUnclaimed(LiveCluster.Key key, String volumeName) {
+    if (server.get(CLAIMS, key.namespace(), key.name()).isEmpty()
+        && server.get(VOLUMES, NO_NAMESPACE, volumeName).isPresent()) {
+      setPolicy(volumeName, "Retain");
     }
   }
 
@@ -79,7 +86,7 @@ record HistoryObjects(InMemoryApiServer server, ManualClock clock) {
     ObjectNode claim = claim(key);
     ObjectNode volume = volume(key);
     String oldVolume = volumeName(key);
-    server.delete(CLAIMS, key.namespace(), key.name());
+    removeClaim(key);
     server.delete(VOLUMES, NO_NAMESPACE, oldVolume);
     createWithNewIdentity(claim, volume, health);
   }
@@ -92,12 +99,18 @@ record HistoryObjects(InMemoryApiServer server, ManualClock clock) {
     ObjectNode claim = claim(key);
     ObjectNode volume = volume(key);
     String oldVolume = volumeName(key);
-    server.delete(CLAIMS, key.namespace(), key.name());
+    removeClaim(key);
     removeSdkMetadata(claim);
     removeSdkMetadata(volume);
     setPolicy(oldVolume, "Retain");
     server.patchStatus(VOLUMES, NO_NAMESPACE, oldVolume, "{\"status\": {\"phase\": \"Released\"}}");
     createWithNewIdentity(claim, volume, health);
+  }
+
+  /** Removes a PVC at once, even if a pod uses it. */
+  private void removeClaim(LiveCluster.Key key) {
+    server.patch(CLAIMS, key.namespace(), key.name(), "{\"metadata\": {\"finalizers\": null}}");
+    server.delete(CLAIMS, key.namespace(), key.name());
   }
 
   /**

@@ -11,6 +11,9 @@ import io.github.csihealth.model.VolumeHealthStatus;
 /** Writes the JSON of a PVC of 1 GiB, and of a PV for it. */
 public record VolumeObjects(String namespace, String claimName, String claimUid) {
 
+  /** The finalizer that keeps a deleted PVC while a pod uses it. */
+  public static final String PROTECTION_FINALIZER = "kubernetes.io/pvc-protection";
+
   /**
    * Returns the PVC.
    *

@@ -155,6 +155,27 @@ class LiveClusterTest {
   }
 
   @Test
+  void aPvcThatIsDeletedBeforeTheMonitorStartsDestroysNothing() {
+    cluster.server().delete(CLAIMS, KEY.namespace(), KEY.name());
+
+    assertThat(cluster.startMonitor().bindNewClaims().destroyedVolumes()).isEmpty();
+  }
+
+  @Test
+  void aProtectedPvcIsRecreatedUnlessItIsTerminating() {
+    cluster.startMonitor().bindNewClaims();
+    cluster.server().runPod(KEY.namespace(), "db-0", "node-1", KEY.name());
+    String first = claim().uid();
+
+    cluster.recreate(KEY, List.of());
+    String second = claim().uid();
+    cluster.server().delete(CLAIMS, KEY.namespace(), KEY.name());
+    cluster.recreate(KEY, List.of());
+
+    assertThat(claim().uid()).isEqualTo(second).isNotEqualTo(first);
+  }
+
+  @Test
   void aNewVolumeKeepsTheUsersPolicyButNoRecordOfAReplacement() {
     cluster
         .server()

@@ -9,12 +9,20 @@ import java.util.Optional;
  *
  * @param uid the UID that the object must have
  * @param resourceVersion the resource version that the object must have
+ * @param orphansDependents whether the objects that it owns lose that owner, and so outlive it
  */
 public record DeleteOptions(
-    Optional<String> uid, Optional<String> resourceVersion, boolean isDryRun) {
+    Optional<String> uid,
+    Optional<String> resourceVersion,
+    boolean orphansDependents,
+    boolean isDryRun) {
 
   public static final DeleteOptions NONE =
-      new DeleteOptions(Optional.empty(), Optional.empty(), /* isDryRun= */ false);
+      new DeleteOptions(
+          Optional.empty(),
+          Optional.empty(),
+          /* orphansDependents= */ false,
+          /* isDryRun= */ false);
 
   private static final String DRY_RUN_ALL = "All";
 
@@ -37,10 +45,12 @@ public record DeleteOptions(
     return new DeleteOptions(
         Optional.ofNullable(options.at("/preconditions/uid").textValue()),
         Optional.ofNullable(options.at("/preconditions/resourceVersion").textValue()),
+        options.path("propagationPolicy").asText().equals("Orphan")
+            || options.path("orphanDependents").asBoolean(),
         /* isDryRun= */ !dryRun.isEmpty());
   }
 
   public DeleteOptions asDryRun() {
-    return new DeleteOptions(uid, resourceVersion, /* isDryRun= */ true);
+    return new DeleteOptions(uid, resourceVersion, orphansDependents, /* isDryRun= */ true);
   }
 }

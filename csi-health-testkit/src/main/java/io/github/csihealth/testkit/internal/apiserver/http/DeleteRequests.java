@@ -73,6 +73,9 @@ final class DeleteRequests {
     if (query.has("dryRun")) {
       options.putArray("dryRun").add(query.text("dryRun"));
     }
+    for (String field : List.of("propagationPolicy", "orphanDependents")) {
+      options.put(field, query.text(field));
+    }
     ObjectNode preconditions = options.putObject("preconditions");
     for (String field : List.of("uid", "resourceVersion")) {
       if (!query.text(field).isEmpty()) {

@@ -3,6 +3,7 @@ package io.github.csihealth.testkit.internal.apiserver.store;
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
 import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
 import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
@@ -12,11 +13,13 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +93,11 @@ public final class ObjectStore {
             .map(entry -> type.convert(entry.getValue()))
             .toList();
     return new Snapshot(found, revision);
+  }
+
+  /** Returns the objects of all resources that match. */
+  public synchronized Map<ObjectKey, ObjectNode> find(Predicate<ObjectNode> filter) {
+    return new TreeMap<>(Maps.filterValues(objects, filter::test));
   }
 
   /** Stores an object under the next revision, and returns it as stored. */

@@ -13,6 +13,7 @@ import io.github.csihealth.testkit.internal.apiserver.base.DeleteOptions;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.MalformedContentException;
 import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
+import io.github.csihealth.testkit.internal.apiserver.base.Owners;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
 import io.github.csihealth.testkit.internal.apiserver.base.StatusCause;
 import io.github.csihealth.testkit.internal.apiserver.base.WriteTarget;
@@ -331,6 +332,11 @@ public final class Writes {
     return store.exclusively(() -> {
       ObjectNode old = store.require(key);
       WritePreconditions.checkDeletion(key, old, options);
+      if (options.orphansDependents() && !options.isDryRun()) {
+        store
+            .find(object -> Owners.isOwnedBy(object, old))
+            .forEach((dependent, object) -> store.put(dependent, withoutOwner(object, old)));
+      }
       if (!hasFinalizers(old)) {
         return options.isDryRun() ? old : store.remove(key, old);
       }
@@ -340,6 +346,15 @@ public final class Writes {
       ObjectNode marked = markedAsTerminating(old);
       return options.isDryRun() ? marked : store.put(key, marked);
     });
+  }
+
+  private static ObjectNode withoutOwner(ObjectNode object, ObjectNode owner) {
+    ObjectNode orphan = object.deepCopy();
+    ObjectNode metadata = objectAt(orphan, "/metadata");
+    if (metadata.putArray("ownerReferences").addAll(Owners.except(object, owner)).isEmpty()) {
+      metadata.remove("ownerReferences");
+    }
+    return orphan;
   }
 
   private ObjectNode markedAsTerminating(ObjectNode object) {
