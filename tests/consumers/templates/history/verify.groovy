@@ -2,8 +2,7 @@ def reportOf = { test -> new File(basedir, "controller/target/surefire-reports/$
 
 assert reportOf('ReplacementTest').contains('Tests run: 1, Failures: 0, Errors: 0, Skipped: 0')
 assert reportOf('IdleReplacementTest').contains('does not fulfill condition for label "replaced"')
-assert reportOf('CrashingReplacementTest') =~ /the operator has crashed.*planted/
-assert !new File(basedir, 'build.log').text.contains('LiveCluster.startMonitor()') : 'a false warning'
+assert reportOf('CrashingReplacementTest') =~ /IllegalStateException: planted/
 
 String hasty = reportOf('HastyReplacementTest')
 assert hasty.contains('of PVC shop/data-db-')

@@ -113,6 +113,11 @@ public final class FakeCluster implements AutoCloseable {
   /** A StatefulSet that would have deleted PVCs if its controller had been enabled. */
   private volatile @Nullable ObjectKey unsimulatedStatefulSet;
 
+  /**
+   * The volumes that the last call of {@link #destroyedVolumes} omitted only for the time being.
+   */
+  private volatile List<String> doomedAtLastCheck = List.of();
+
   private FakeCluster(InMemoryApiServer server) {
     this.server = server;
     nodes = new FakeNodes(server);
@@ -251,7 +256,8 @@ public final class FakeCluster implements AutoCloseable {
    * <volume> of PVC <namespace>/<name>}. It first runs the controllers until they are idle.
    *
    * <p>A PV is reclaimed if it has the reclaim policy {@code Delete} and its PVC is gone. A PVC
-   * that is still Terminating, because a pod uses it, has not lost its volume yet.
+   * that is still Terminating, because a pod uses it, has not lost its volume yet. But if that
+   * volume is still about to be destroyed when the test ends, {@link #close} throws.
    *
    * @throws IllegalStateException if the cluster cannot tell, because {@link #bindNewClaims} is not
    *     enabled, or because the retention policy of a StatefulSet has applied before {@link
@@ -269,6 +275,7 @@ public final class FakeCluster implements AutoCloseable {
     }
     sync();
     runUntilIdle();
+    doomedAtLastCheck = volumes.doomed();
     return volumes.destroyed();
   }
 
@@ -316,8 +323,13 @@ public final class FakeCluster implements AutoCloseable {
    * Starts the health monitor for all drivers, and returns it. Every call returns the same monitor.
    * It reports each volume as healthy until you call {@link FakeMonitor#report} or lose the node of
    * a local volume.
+   *
+   * @throws IllegalStateException if another cluster runs a monitor on the same server
    */
   public FakeMonitor monitor() {
+    if (monitor.isRunning()) {
+      server.exclusively(() -> server.addMonitor(monitor));
+    }
     enable(Controller.MONITOR, monitor::poll);
     return monitor;
   }
@@ -342,14 +354,38 @@ public final class FakeCluster implements AutoCloseable {
   /**
    * Stops all controllers. The API server keeps running.
    *
-   * @throws IllegalStateException if a controller has failed outside of {@link #sync}
+   * @throws IllegalStateException if a controller has failed outside of {@link #sync}, if the
+   *     {@linkplain FakeMonitor monitor} has erased a fault of the test, or if the test has checked
+   *     {@link #destroyedVolumes} and ends with a volume that is about to be destroyed
    */
   @Override
   public void close() {
+    boolean hadMonitor = enabledControllers.containsKey(Controller.MONITOR);
     enabledControllers.clear();
+    monitor.kill();
     schedulers.forEach(ScheduledExecutorService::shutdownNow);
     if (failure != null) {
       throw new IllegalStateException("the fake cluster failed", failure);
     }
+    if (hadMonitor) {
+      requireNoErasedFault();
+    }
+    requireNoDoomedVolume();
+  }
+
+  private void requireNoDoomedVolume() {
+    List<String> doomed = volumes.doomed().stream().filter(doomedAtLastCheck::contains).toList();
+    checkState(
+        doomed.isEmpty(),
+        "the test has checked for destroyed volumes, but ends while these are about to be destroyed: %s. Their PVCs are deleted and only wait for a pod or a finalizer, and their reclaim policy is Delete. Set it to Retain before deleting the PVC. If the loss is intended, let the PVC disappear before the test ends",
+        doomed);
+  }
+
+  private void requireNoErasedFault() {
+    List<String> erased = server.store().exclusively(server.fixtureFaults()::erased);
+    checkState(
+        erased.isEmpty(),
+        "the monitor has erased the faults that the test stored on the PVCs %s, because its driver does not report them. Give a fault to cluster.monitor().report instead. To clear a stored fault on purpose, report VolumeHealthReport.HEALTHY",
+        erased);
   }
 }

@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.apiserver;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.base.Preconditions.checkState;
 import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_NAMESPACE;
 import static java.net.HttpURLConnection.HTTP_CREATED;
 
@@ -16,15 +17,15 @@ import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.reconcile.ControllerRequest;
+import io.github.csihealth.testkit.internal.VolumeObjects;
 import io.github.csihealth.testkit.internal.apiserver.http.Reply;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +36,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A report applies to the volume that the PVC is bound to at the time of the call, so a PVC that
  * is recreated with a new volume is healthy. Each method stores its effect before it returns,
- * unless the monitor has been {@linkplain #kill killed}. If a running monitor cannot store a fault
- * that you report, as for a PVC without a CSI volume, it logs a warning.
+ * unless the monitor has been {@linkplain #kill killed}.
+ *
+ * <p>The monitor erases each fault that you have not passed to {@link #report}. So that no test
+ * passes without its fault, {@link InMemoryApiServer#setHealth} throws if the running monitor would
+ * erase a condition. If the monitor erases a fault that the test has stored in another way or
+ * earlier, {@link FakeCluster#close} throws. To clear such a fault on purpose, report {@link
+ * VolumeHealthReport#HEALTHY}.
  *
  * <p>A call does not visit the PVCs that are already up to date, so it is also quick in a large
  * cluster. It does visit each PVC whose health the monitor cannot confirm, as after {@link
@@ -45,11 +51,13 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is thread-safe, so a test may call it while the operator and the cluster run.
  */
 public final class FakeMonitor {
-  private static final Logger LOGGER = System.getLogger(FakeMonitor.class.getName());
-
   private static final VolumeHealthReport NODE_LOST =
       VolumeHealthReport.of(
-          new VolumeHealthCondition(VolumeHealthStatusType.INACCESSIBLE, "NodeLost", ""));
+          new VolumeHealthCondition(
+              VolumeHealthStatusType.INACCESSIBLE, VolumeObjects.NODE_LOST_REASON, ""));
+
+  /** The most conditions that a status can hold. */
+  private static final int MAX_CONDITIONS = 16;
 
   /** The resolution of the {@code renewTime} of a Lease. */
   private static final Duration MICROSECOND = Duration.ofNanos(1000);
@@ -105,6 +113,8 @@ public final class FakeMonitor {
    *
    * @param claim the name of the PVC
    * @throws IllegalArgumentException if the PVC does not exist or is not Bound
+   * @throws IllegalStateException if the running monitor cannot store the fault, as for a PVC
+   *     without a CSI volume
    */
   public FakeMonitor report(
       String namespace, String claim, VolumeHealthStatusType status, String reason) {
@@ -118,6 +128,8 @@ public final class FakeMonitor {
    *
    * @param claim the name of the PVC
    * @throws IllegalArgumentException if the PVC does not exist or is not Bound
+   * @throws IllegalStateException if the running monitor cannot store the fault, as for a PVC
+   *     without a CSI volume
    */
   public FakeMonitor report(String namespace, String claim, VolumeHealthReport report) {
     return setResponse(namespace, claim, Optional.of(report));
@@ -143,29 +155,68 @@ public final class FakeMonitor {
         namespace,
         name);
     server.exclusively(() -> {
+      server.fixtureFaults().forget(server.key(FakeObjects.CLAIMS, namespace, name));
       responses.put(claim.volumeName(), report);
       scope.get().unsettle(claim.volumeName());
       poll();
-      if (isRunning && report.isPresent()) {
-        warnOfUnstoredFaults(namespace, name, report.get());
+      // An interrupt ends a poll early, and leaves the fault to the next one.
+      if (isRunning && report.isPresent() && !Thread.currentThread().isInterrupted()) {
+        requireStored(namespace, name, report.get());
       }
     });
     return this;
   }
 
-  private void warnOfUnstoredFaults(String namespace, String name, VolumeHealthReport report) {
-    // The natural order of conditions ignores their messages.
-    var unstored = new TreeSet<>(report.conditions());
-    server
-        .storedObject(FakeObjects.CLAIMS, namespace, name)
-        .map(Claim::fromTree)
-        .ifPresent(claim -> claim.health().conditions().forEach(unstored::remove));
-    if (!unstored.isEmpty()) {
-      LOGGER.log(
-          Level.WARNING,
-          "The monitor has not stored these faults on PVC %s/%s: %s. The PVC needs a CSI PersistentVolume with a volume handle of its own, not on a lost node, and has room for 16 conditions"
-              .formatted(namespace, name, unstored));
+  private void requireStored(String namespace, String name, VolumeHealthReport report) {
+    List<VolumeHealthCondition> stored =
+        server
+            .storedObject(FakeObjects.CLAIMS, namespace, name)
+            .map(claim -> Claim.fromTree(claim).health().conditions())
+            .orElse(List.of());
+    // A partly unknown report adds to the stored faults, of which any monitor keeps the worst.
+    boolean isFull = report.isUnknown() && stored.size() == MAX_CONDITIONS;
+    Set<VolumeHealthCondition> unstored = without(report.conditions(), stored);
+    checkState(
+        unstored.isEmpty() || isFull,
+        "the monitor cannot store %s on PVC %s/%s. The PVC needs a CSI PersistentVolume that is bound to it, has a volume handle of its own, and is not on a lost node",
+        unstored,
+        namespace,
+        name);
+  }
+
+  /**
+   * Throws if the next poll would erase one of these conditions. The caller holds the server's
+   * lock.
+   */
+  void requireKept(Claim claim, List<VolumeHealthCondition> conditions) {
+    boolean isMonitored =
+        server
+            .storedObject(FakeObjects.VOLUMES, NO_NAMESPACE, claim.volumeName())
+            .map(PersistentVolume::fromTree)
+            .filter(volume -> volume.isBoundTo(claim) && !volume.driver().isEmpty())
+            .isPresent();
+    VolumeHealthReport report = responseFor(claim.volumeName()).orElse(VolumeHealthReport.UNKNOWN);
+    if (isRunning && isMonitored && !report.isUnknown()) {
+      Set<VolumeHealthCondition> erased = without(conditions, report.conditions());
+      checkState(
+          erased.isEmpty(),
+          "the monitor of the FakeCluster would erase %s from PVC %s/%s in its next poll. Call cluster.monitor().report instead",
+          erased,
+          claim.namespace(),
+          claim.name());
     }
+  }
+
+  /** Uses the natural order of conditions, which ignores their messages. */
+  private static Set<VolumeHealthCondition> without(
+      List<VolumeHealthCondition> conditions, List<VolumeHealthCondition> others) {
+    var rest = new TreeSet<>(conditions);
+    others.forEach(rest::remove);
+    return rest;
+  }
+
+  boolean isRunning() {
+    return isRunning;
   }
 
   /**
@@ -177,10 +228,17 @@ public final class FakeMonitor {
     return this;
   }
 
-  /** Starts the monitor again after {@link #kill}. */
+  /**
+   * Starts the monitor again after {@link #kill}. It replaces the health that the test has stored
+   * meanwhile with what the driver reports.
+   */
   public FakeMonitor restart() {
-    isRunning = true;
-    server.exclusively(this::poll);
+    server.exclusively(() -> {
+      server.addMonitor(this);
+      server.fixtureFaults().forgetAll();
+      isRunning = true;
+      poll();
+    });
     return this;
   }
 

@@ -58,6 +58,24 @@ final class FakeVolumes {
     return List.copyOf(destroyed.values());
   }
 
+  /** Describes the PVs that will be destroyed as soon as their Terminating PVCs are gone. */
+  List<String> doomed() {
+    return server.storedObjects(CLAIMS).stream()
+        .filter(FakeObjects::isTerminating)
+        .flatMap(claim -> volumeOf(claim).stream())
+        .filter(FakeVolumes::hasDeletePolicy)
+        .map(FakeVolumes::describe)
+        .toList();
+  }
+
+  private Optional<ObjectNode> volumeOf(ObjectNode claim) {
+    return server.storedObject(VOLUMES, NO_NAMESPACE, claim.at("/spec/volumeName").asText());
+  }
+
+  private static boolean hasDeletePolicy(ObjectNode volume) {
+    return volume.at("/spec/persistentVolumeReclaimPolicy").asText().equals("Delete");
+  }
+
   /** Notes what the next {@link #sync} must visit, so that it need not visit every PVC and PV. */
   void observe(ObjectStore.Change change) {
     String resource = change.key().type().fullName();
@@ -106,8 +124,7 @@ final class FakeVolumes {
    * PV's phase or {@code claimRef}, which Kubernetes would have filled in.
    */
   private void completeBinding(ObjectNode claim) {
-    String volumeName = claim.at("/spec/volumeName").asText();
-    Optional<ObjectNode> volume = server.storedObject(VOLUMES, NO_NAMESPACE, volumeName);
+    Optional<ObjectNode> volume = volumeOf(claim);
     if (volume.isEmpty() || !claim.at("/status/phase").asText().equals("Bound")) {
       return;
     }
@@ -157,7 +174,7 @@ final class FakeVolumes {
       objects.patch(VOLUMES, volume, "status", Map.of("phase", "Released"));
       isReleased = true;
     }
-    if (isReleased && volume.at("/spec/persistentVolumeReclaimPolicy").asText().equals("Delete")) {
+    if (isReleased && hasDeletePolicy(volume)) {
       // The data counts as destroyed now, even if a finalizer keeps the PV object.
       recordDestruction(volume);
       objects.delete(VOLUMES, volume);

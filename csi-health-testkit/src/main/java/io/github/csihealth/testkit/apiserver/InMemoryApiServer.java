@@ -8,6 +8,7 @@ import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_N
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.PackageVersion;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
@@ -16,7 +17,6 @@ import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.testkit.internal.HealthSchema;
 import io.github.csihealth.testkit.internal.ObjectIndex;
 import io.github.csihealth.testkit.internal.ServerInternals;
 import io.github.csihealth.testkit.internal.ServerInternals.Deletion;
@@ -54,6 +54,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An in-memory Kubernetes API server for tests, which serves HTTP on a loopback port.
@@ -149,6 +150,7 @@ public final class InMemoryApiServer implements AutoCloseable {
             new ServerInternals(
                 server::exclusively,
                 server::deletions,
+                () -> server.store.exclusively(server.fixtureFaults::erased),
                 server::addIndex,
                 server.router::setUnusualReads));
   }
@@ -159,11 +161,15 @@ public final class InMemoryApiServer implements AutoCloseable {
   private final Queue<ApiRequest> requests = new ConcurrentLinkedQueue<>();
   private final Queue<String> rejections = new ConcurrentLinkedQueue<>();
   private final List<Runnable> afterCreateOrDelete = new CopyOnWriteArrayList<>();
+  private final FixtureFaults fixtureFaults = new FixtureFaults(store);
   private final Writes writes;
   private final HealthSetter health;
   private final RequestRouter router;
   private final HttpEndpoint endpoint;
   private final InstantSource clock;
+
+  /** The fake monitor that has last started on this server. Guarded by the server's lock. */
+  private @Nullable FakeMonitor monitor;
 
   private InMemoryApiServer(InstantSource clock, KubernetesVersion version) throws IOException {
     writes = new Writes(store, types, clock, version);
@@ -179,6 +185,19 @@ public final class InMemoryApiServer implements AutoCloseable {
 
   ObjectStore store() {
     return store;
+  }
+
+  /** Returns the faults that the test has stored. The caller holds the server's lock. */
+  FixtureFaults fixtureFaults() {
+    return fixtureFaults;
+  }
+
+  /** Registers a monitor that starts. The caller holds the server's lock. */
+  void addMonitor(FakeMonitor starting) {
+    checkState(
+        monitor == null || monitor.equals(starting) || !monitor.isRunning(),
+        "another FakeCluster already runs a monitor on this server, and each would erase the faults of the other. Use that cluster, which in a ClusterHistory is the result of startMonitor()");
+    monitor = starting;
   }
 
   private void recordRequest(Request received, int code, String rejection) {
@@ -333,25 +352,29 @@ public final class InMemoryApiServer implements AutoCloseable {
    *
    * <p>Health in the object is neither validated nor dropped by the feature gate, so that a test
    * can start from data that another Kubernetes version stored. But unknown fields inside health
-   * are dropped, and a warning is logged if that loses a condition. In particular, the list that
-   * the text of KEP-1432 calls {@code conditions} is {@code healthConditions} in Kubernetes.
+   * are dropped. In particular, the list that the text of KEP-1432 calls {@code conditions} is
+   * {@code healthConditions} in Kubernetes.
    *
    * @param json the object, which needs {@code kind} and {@code metadata.name}. Its namespace
    *     defaults to {@code default}
    * @return the JSON of the stored object
-   * @throws IllegalArgumentException if the object already exists or is invalid
+   * @throws IllegalArgumentException if the object already exists or is invalid, or if no reader
+   *     would find one of its health conditions. Nothing is stored then
    */
   public String create(String json) {
     JsonNode given = callTranslatingErrors(() -> Json.parse(json));
     return store.exclusively(() -> {
-      ObjectNode created = callTranslatingErrors(() -> writes.createAsGiven(given));
-      warnOfDroppedConditions(given, created);
-      afterCreateOrDelete.forEach(Runnable::run);
+      ObjectNode created =
+          callTranslatingErrors(() ->
+              writes.createAsGiven(
+                  given,
+                  object ->
+                      DroppedConditions.requireNone(given, object, types.of(given), version())));
       var key =
           new ObjectKey(
-              types.of(created),
-              Json.metadata(created, "namespace"),
-              Json.metadata(created, "name"));
+              types.of(given), Json.metadata(created, "namespace"), Json.metadata(created, "name"));
+      fixtureFaults.record(key, /* before= */ MissingNode.getInstance(), created);
+      afterCreateOrDelete.forEach(Runnable::run);
       return Json.write(store.get(key).orElse(created));
     });
   }
@@ -400,13 +423,13 @@ public final class InMemoryApiServer implements AutoCloseable {
    * Applies a JSON merge patch to the status subresource of an object.
    *
    * <p>As with a client's patch, the server drops unknown fields inside health, the pod field of
-   * another Kubernetes version, and new health while the feature gate is disabled. This method logs
-   * a warning if that loses a condition. Other fields of the status are stored as given, so a
-   * misspelled {@code healthStatus} gets no warning.
+   * another Kubernetes version, and new health while the feature gate is disabled. Other fields of
+   * the status are stored as given.
    *
    * @param mergePatch a patch of the whole object, such as {@code {"status":{"phase":"Lost"}}}
    * @return the JSON of the stored object
-   * @throws IllegalArgumentException if the object does not exist, or the server rejects the patch
+   * @throws IllegalArgumentException if the object does not exist, the server rejects the patch, or
+   *     no reader would find one of its health conditions. Nothing is stored then
    */
   public String patchStatus(String resource, String namespace, String name, String mergePatch) {
     return patch(
@@ -415,11 +438,12 @@ public final class InMemoryApiServer implements AutoCloseable {
 
   /**
    * Applies a JSON merge patch to the metadata and spec of an object. To change its status, use
-   * {@link #patchStatus}; this method ignores health in the patch, and logs a warning about it.
+   * {@link #patchStatus}; this method ignores the status in the patch.
    *
    * @param mergePatch a patch of the whole object, such as {@code {"spec":{"replicas":3}}}
    * @return the JSON of the stored object
-   * @throws IllegalArgumentException if the object does not exist, or the server rejects the patch
+   * @throws IllegalArgumentException if the object does not exist, the server rejects the patch, or
+   *     no reader would find one of its health conditions. Nothing is stored then
    */
   public String patch(String resource, String namespace, String name, String mergePatch) {
     return patch(
@@ -428,25 +452,21 @@ public final class InMemoryApiServer implements AutoCloseable {
 
   private String patch(WriteTarget target, String mergePatch) {
     JsonNode patch = Json.parse(mergePatch);
-    JsonNode stored =
-        callTranslatingErrors(() -> writes.patch(target, old -> MergePatch.apply(old, patch)));
-    warnOfDroppedConditions(patch, stored);
-    return Json.write(stored);
+    Consumer<ObjectNode> check =
+        stored -> DroppedConditions.requireNone(patch, stored, target.type(), version());
+    return Json.write(
+        update(
+            target.key(), () -> writes.patch(target, old -> MergePatch.apply(old, patch), check)));
   }
 
-  /** Without this warning, a test would go on with a healthy object, and might pass for nothing. */
-  private void warnOfDroppedConditions(JsonNode given, JsonNode stored) {
-    List<String> dropped = DroppedConditions.paths(given, stored);
-    if (!dropped.isEmpty()) {
-      LOGGER.log(
-          Level.WARNING,
-          "These health conditions of %s %s were not stored: %s. Conditions belong in healthConditions, and on this server those of a pod under status.%s. A patch of health needs patchStatus() and an enabled feature gate"
-              .formatted(
-                  stored.path("kind").asText(),
-                  Json.metadata(stored, "name"),
-                  dropped,
-                  HealthSchema.podField(version())));
-    }
+  /** Runs a write of the test to an existing object, and returns the object as it is stored. */
+  private ObjectNode update(ObjectKey key, Supplier<ObjectNode> write) {
+    return store.exclusively(() -> {
+      ObjectNode before = callTranslatingErrors(() -> store.require(key));
+      ObjectNode after = callTranslatingErrors(write);
+      fixtureFaults.record(key, before, after);
+      return after;
+    });
   }
 
   /**
@@ -528,13 +548,22 @@ public final class InMemoryApiServer implements AutoCloseable {
    *     health
    * @return the updated PVC
    * @throws IllegalArgumentException if the PVC does not exist, or the conditions are invalid
-   * @throws IllegalStateException if the CSIVolumeHealth feature gate is disabled
+   * @throws IllegalStateException if the CSIVolumeHealth feature gate is disabled, or if a running
+   *     {@link FakeMonitor} would erase a condition. Call {@link FakeMonitor#report} instead
    */
   public Claim setHealth(
       String namespace, String claim, Instant since, VolumeHealthCondition... conditions) {
-    runTranslatingErrors(
-        () -> health.setOnClaim(key(CLAIMS, namespace, claim), since, List.of(conditions)));
-    return claim(namespace, claim);
+    ObjectKey key = key(CLAIMS, namespace, claim);
+    return Claim.fromTree(
+        update(
+            key,
+            () -> {
+              if (monitor != null) {
+                monitor.requireKept(claim(namespace, claim), List.of(conditions));
+              }
+              health.setOnClaim(key, since, List.of(conditions));
+              return store.require(key);
+            }));
   }
 
   /**
@@ -563,15 +592,16 @@ public final class InMemoryApiServer implements AutoCloseable {
    * Replaces the storage health of one driver in the status of a CSINode, as the kubelet does.
    *
    * <p>If the CSINode does not exist, this method creates it, and from then on registers in it each
-   * driver that you pass. A CSINode that was created in any other way keeps its spec, so you can
-   * test a deregistered driver.
+   * driver that you pass. A CSINode that was created in any other way keeps its spec. To test a
+   * deregistered driver, remove it from the spec after this call.
    *
    * @param conditions the conditions; pass none for healthy storage, which removes the stored
    *     health on v1.37 and stores {@code StorageHealthy} on v1.38. On v1.38, a condition without a
    *     transition time gets the current time
    * @return the updated CSINode
    * @throws IllegalArgumentException if the conditions are invalid
-   * @throws IllegalStateException if the CSIVolumeHealth feature gate is disabled
+   * @throws IllegalStateException if the CSIVolumeHealth feature gate is disabled, or if you pass a
+   *     condition for a driver that is not registered, because readers would ignore it
    */
   public CsiNode setStorageHealth(
       String node, String driver, StorageHealthCondition... conditions) {
@@ -736,7 +766,7 @@ public final class InMemoryApiServer implements AutoCloseable {
     endpoint.close();
   }
 
-  private ObjectKey key(String resource, String namespace, String name) {
+  ObjectKey key(String resource, String namespace, String name) {
     ResourceType type = types.named(resource);
     return new ObjectKey(type, type.namespaced() ? namespace : NO_NAMESPACE, name);
   }

@@ -16,7 +16,8 @@ public final class ClusterAssert extends AbstractAssert<ClusterAssert, FakeClust
 
   /**
    * Verifies that no PersistentVolume has been reclaimed or deleted. {@link
-   * FakeCluster#destroyedVolumes} says which volumes the cluster reclaims.
+   * FakeCluster#destroyedVolumes} says which volumes the cluster reclaims, and what happens if a
+   * PVC is still Terminating.
    */
   public ClusterAssert hasDestroyedNoVolume() {
     isNotNull();

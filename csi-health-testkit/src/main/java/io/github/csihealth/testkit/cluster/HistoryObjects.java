@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.cluster;
 
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import static io.github.csihealth.testkit.internal.VolumeObjects.NODE_LOST_REASON;
 import static io.github.csihealth.testkit.internal.VolumeObjects.PROTECTION_FINALIZER;
 import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_NAMESPACE;
 
@@ -47,10 +48,17 @@ record HistoryObjects(InMemoryApiServer server, ManualClock clock) {
         || !volume(key).at("/metadata/finalizers").isEmpty();
   }
 
+  /** Whether the monitor reports the volume's node as lost, which replaces any other report. */
+  boolean isOnALostNode(LiveCluster.Key key) {
+    return Claim.fromTree(claim(key)).health().conditions().stream()
+        .anyMatch(condition -> condition.reason().equals(NODE_LOST_REASON));
+  }
+
   void storeHealth(LiveCluster.Key key, VolumeHealthReport report) {
     if (!server.isVolumeHealthEnabled() && !claim(key).path("status").has("healthStatus")) {
-      // With the feature gate disabled, the server would drop the first health of a PVC, and log a
-      // warning. The history has disabled the gate on purpose, so skip the write.
+      // With the feature gate disabled, the server would drop the first health of a PVC, and
+      // patchStatus
+      // would throw. The history has disabled the gate on purpose, so skip the write.
       return;
     }
     var next =

@@ -20,6 +20,7 @@ public final class ServerInternals {
 
   private final Consumer<Runnable> exclusiveRunner;
   private final Supplier<List<Deletion>> deletions;
+  private final Supplier<List<String>> erasedFaults;
   private final Consumer<ObjectIndex> indexAdder;
   private final Consumer<Boolean> unusualReadsSetter;
 
@@ -39,10 +40,12 @@ public final class ServerInternals {
   public ServerInternals(
       Consumer<Runnable> exclusiveRunner,
       Supplier<List<Deletion>> deletions,
+      Supplier<List<String>> erasedFaults,
       Consumer<ObjectIndex> indexAdder,
       Consumer<Boolean> unusualReadsSetter) {
     this.exclusiveRunner = exclusiveRunner;
     this.deletions = deletions;
+    this.erasedFaults = erasedFaults;
     this.indexAdder = indexAdder;
     this.unusualReadsSetter = unusualReadsSetter;
   }
@@ -76,6 +79,13 @@ public final class ServerInternals {
    */
   public void setUnusualReads(boolean enabled) {
     unusualReadsSetter.accept(enabled);
+  }
+
+  /**
+   * Returns the PVCs that have lost a fault which the test has stored, as {@code namespace/name}.
+   */
+  public List<String> claimsWithErasedFaults() {
+    return erasedFaults.get();
   }
 
   /** Returns the deletions since the server's requests were last cleared, oldest first. */

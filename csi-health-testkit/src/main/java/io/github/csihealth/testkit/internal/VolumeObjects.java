@@ -14,6 +14,9 @@ public record VolumeObjects(String namespace, String claimName, String claimUid)
   /** The finalizer that keeps a deleted PVC while a pod uses it. */
   public static final String PROTECTION_FINALIZER = "kubernetes.io/pvc-protection";
 
+  /** The reason that the fake monitor stores for a local volume of a lost node. */
+  public static final String NODE_LOST_REASON = "NodeLost";
+
   /**
    * Returns the PVC.
    *

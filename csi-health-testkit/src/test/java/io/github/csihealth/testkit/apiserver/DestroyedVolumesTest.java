@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.apiserver;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
@@ -90,6 +91,26 @@ class DestroyedVolumesTest {
 
     server.delete("pods", "shop", "web");
     assertThat(destroyed()).containsExactly("data");
+  }
+
+  @Test
+  void aTestThatChecksVolumesMustNotEndWithOneThatIsAboutToBeDestroyed() {
+    String volume = server.boundClaim("shop", "data", FakeCluster.DRIVER, "vol-1").volumeName();
+    server.runPod("shop", "web", "node-1", "data");
+    rest.delete(Rest.CLAIMS + "/data");
+    assertThatCode(FakeCluster.on(server)::close)
+        .as("it has checked nothing")
+        .doesNotThrowAnyException();
+
+    assertThat(destroyed()).isEmpty();
+    assertThatThrownBy(cluster::close).hasMessageContainingAll("of PVC shop/data", "Retain");
+
+    server.patch(
+        "persistentvolumes",
+        "",
+        volume,
+        json("{'spec': {'persistentVolumeReclaimPolicy': 'Retain'}}"));
+    assertThatCode(cluster::close).doesNotThrowAnyException();
   }
 
   @Test

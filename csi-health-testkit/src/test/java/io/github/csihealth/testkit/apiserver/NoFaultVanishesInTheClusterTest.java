@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.apiserver;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.VolumeHealthCondition;
@@ -22,7 +23,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.statistics.Statistics;
 
-/** The monitor of a {@link FakeCluster} stores each fault that a test reports, or else warns. */
+/** The monitor of a {@link FakeCluster} stores each fault that a test reports, or else throws. */
 @AddLifecycleHook(TryTimeout.class)
 class NoFaultVanishesInTheClusterTest {
   private static final int MAX_CONDITIONS = 16;
@@ -36,7 +37,7 @@ class NoFaultVanishesInTheClusterTest {
   }
 
   @Property(tries = 40, seed = "1")
-  void aReportWarnsExactlyOfTheFaultsThatAreNotStored(
+  void aReportThrowsExactlyIfItsFaultsCannotBeStored(
       @ForAll KubernetesVersion version,
       @ForAll Setup setup,
       @ForAll("series") List<VolumeHealthReport> reports) {
@@ -48,20 +49,22 @@ class NoFaultVanishesInTheClusterTest {
         server.delete("persistentvolumes", "", bound.volumeName());
       }
       for (VolumeHealthReport report : reports) {
-        List<String> warnings =
-            LoggedWarnings.during(() -> cluster.monitor().report("shop", "data", report));
+        Throwable thrown = catchThrowable(() -> cluster.monitor().report("shop", "data", report));
 
+        List<VolumeHealthCondition> stored = server.claim("shop", "data").health().conditions();
         var lost = new TreeSet<VolumeHealthCondition>(report.conditions());
-        server.claim("shop", "data").health().conditions().forEach(lost::remove);
+        stored.forEach(lost::remove);
         boolean areAllStored = lost.isEmpty();
         Statistics.collect(areAllStored);
-        if (areAllStored) {
-          assertThat(warnings).isEmpty();
+        if (!areAllStored && setup == Setup.MISSING_VOLUME) {
+          assertThat(thrown)
+              .isInstanceOf(IllegalStateException.class)
+              .hasMessageContainingAll("shop/data", lost.toString());
         } else {
-          assertThat(warnings).singleElement().asString().contains("shop/data", lost.toString());
-          // A fault may be lost only if the PV is missing, or if a partly unknown report
-          // keeps the old faults, and they fill the 16 places.
-          assertThat(setup == Setup.MISSING_VOLUME || report.isUnknown()).isTrue();
+          assertThat(thrown).isNull();
+          // A partly unknown report keeps the old faults, which can fill the 16 places.
+          assertThat(areAllStored || (report.isUnknown() && stored.size() == MAX_CONDITIONS))
+              .isTrue();
         }
       }
     }
@@ -80,7 +83,7 @@ class NoFaultVanishesInTheClusterTest {
   }
 
   @Example
-  void aReportWarnsIfOnlySomeOfItsFaultsFit() {
+  void aFullStatusKeepsTheWorstFaultsAsWithARealMonitor() {
     try (var server = InMemoryApiServer.start();
         var cluster = FakeCluster.on(server)) {
       server.boundClaim("shop", "data", FakeCluster.DRIVER, "vol-1");
@@ -96,12 +99,10 @@ class NoFaultVanishesInTheClusterTest {
                   VolumeHealthReport.of(lostBlocks.get(0), VolumeHealthCondition.abnormal("slow")),
                   VolumeHealthReport.UNKNOWN));
 
-      assertThat(
-              LoggedWarnings.during(() -> cluster.monitor().report("shop", "data", partlyUnknown)))
-          .singleElement()
-          .asString()
-          .contains("slow")
-          .doesNotContain("Block");
+      cluster.monitor().report("shop", "data", partlyUnknown);
+
+      assertThat(server.claim("shop", "data").health().conditions())
+          .containsExactlyInAnyOrderElementsOf(lostBlocks);
     }
   }
 

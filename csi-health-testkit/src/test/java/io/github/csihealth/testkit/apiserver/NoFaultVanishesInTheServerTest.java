@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.testkit.LoggedWarnings;
 import io.github.csihealth.testkit.arbitraries.HealthArbitraries;
 import io.github.csihealth.testkit.internal.HealthSchema;
 import io.github.csihealth.testkit.support.TryTimeout;
@@ -27,7 +27,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.statistics.Statistics;
 
-/** The server stores each condition that a test gives it, or else throws or logs a warning. */
+/** The server stores each condition that a test gives it, or else throws. */
 @AddLifecycleHook(TryTimeout.class)
 class NoFaultVanishesInTheServerTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
@@ -83,7 +83,7 @@ class NoFaultVanishesInTheServerTest {
   }
 
   @Property(tries = 100, seed = "1")
-  void aPatchWarnsOrFailsExactlyIfItLosesAFault(
+  void aPatchFailsExactlyIfItLosesAFault(
       @ForAll KubernetesVersion version,
       @ForAll Mistake mistake,
       @ForAll boolean hasOldFault,
@@ -101,24 +101,21 @@ class NoFaultVanishesInTheServerTest {
       }
       server.setVolumeHealthEnabled(mistake != Mistake.DISABLED_FEATURE_GATE);
 
-      List<String> warnings =
-          warningsOrErrorOfPatch(server, mistake, CLAIMS, "data", claimStatus(health));
-      assertWarnsIfLost(volume, server.claim("shop", "data").health().conditions(), warnings);
+      List<String> errors = errorsOfPatch(server, mistake, CLAIMS, "data", claimStatus(health));
+      assertFailsIfLost(volume, server.claim("shop", "data").health().conditions(), errors);
 
-      warnings =
-          warningsOrErrorOfPatch(server, mistake, "pods", "web", podStatus(health, podVersion));
-      assertWarnsIfLost(
-          volume, server.pod("shop", "web").volumeHealthOf("data").conditions(), warnings);
+      errors = errorsOfPatch(server, mistake, "pods", "web", podStatus(health, podVersion));
+      assertFailsIfLost(
+          volume, server.pod("shop", "web").volumeHealthOf("data").conditions(), errors);
 
-      warnings =
-          warningsOrErrorOfPatch(server, mistake, "csinodes", "node-a", csiNodeStatus(storage));
-      assertWarnsIfLost(
-          storage, server.csiNode("node-a").storageHealthOf(DRIVER).conditions(), warnings);
+      errors = errorsOfPatch(server, mistake, "csinodes", "node-a", csiNodeStatus(storage));
+      assertFailsIfLost(
+          storage, server.csiNode("node-a").storageHealthOf(DRIVER).conditions(), errors);
     }
   }
 
   @Property(tries = 40, seed = "1")
-  void aCreationWarnsExactlyIfItLosesAFault(
+  void aCreationFailsExactlyIfItLosesAFault(
       @ForAll KubernetesVersion version,
       @ForAll KubernetesVersion podVersion,
       @ForAll boolean followsTheKep,
@@ -128,26 +125,29 @@ class NoFaultVanishesInTheServerTest {
         "{\"kind\": \"Pod\", \"metadata\": {\"name\": \"db\"}, \"status\": {%s}}"
             .formatted(followsTheKep ? inFieldOfTheKep(status) : status);
     try (var server = InMemoryApiServer.start(version)) {
-      List<String> warnings = LoggedWarnings.during(() -> server.create(json));
-      assertWarnsIfLost(
-          faults, server.pod("default", "db").volumeHealthOf("data").conditions(), warnings);
+      List<String> errors = errorsOf(() -> server.create(json));
+      List<VolumeHealthCondition> stored =
+          server
+              .get("pods", "default", "db")
+              .map(pod -> Pod.parse(pod).volumeHealthOf("data").conditions())
+              .orElse(List.of());
+      assertFailsIfLost(faults, stored, errors);
+      assertThat(server.list("pods")).hasSize(1 - errors.size());
     }
   }
 
   @Property(tries = 60, seed = "1")
-  void generatedObjectsAreCreatedWithoutAWarning(
+  void generatedObjectsAreCreatedWithoutAnError(
       @ForAll KubernetesVersion version, @ForAll("objects") String json) {
     try (var server = InMemoryApiServer.start(version)) {
-      assertThat(LoggedWarnings.during(() -> server.create(json))).isEmpty();
+      assertThat(errorsOf(() -> server.create(json))).isEmpty();
     }
   }
 
   @Example
-  void theWarningNamesTheObjectAndTheCondition() {
+  void theErrorNamesTheObjectAndTheCondition() {
     try (var server = startWithObjects(V1_37)) {
-      assertThat(
-              warningsOrErrorOfPatch(
-                  server, Mistake.FIELD_OF_THE_KEP, CLAIMS, "data", claimStatus(SLOW)))
+      assertThat(errorsOfPatch(server, Mistake.FIELD_OF_THE_KEP, CLAIMS, "data", claimStatus(SLOW)))
           .singleElement()
           .asString()
           .contains("PersistentVolumeClaim data", "[status.healthStatus.conditions[0]]");
@@ -160,7 +160,7 @@ class NoFaultVanishesInTheServerTest {
       String status =
           "\"volumeHealth\": [%s, %s]"
               .formatted(SLOW.toJson("data", V1_37), inFieldOfTheKep(SLOW.toJson("logs", V1_37)));
-      assertThat(warningsOrErrorOfPatch(server, Mistake.NONE, "pods", "web", status))
+      assertThat(errorsOfPatch(server, Mistake.NONE, "pods", "web", status))
           .singleElement()
           .asString()
           .contains("[status.volumeHealth[1].conditions[0]]");
@@ -171,9 +171,7 @@ class NoFaultVanishesInTheServerTest {
   void aStoredFaultDoesNotHideTheLossOfOneWithAnotherMessage() {
     try (var server = startWithObjects(V1_37)) {
       server.setHealth("shop", "data", NOW, VolumeHealthCondition.abnormal("an older message"));
-      assertThat(
-              warningsOrErrorOfPatch(
-                  server, Mistake.FIELD_OF_THE_KEP, CLAIMS, "data", claimStatus(SLOW)))
+      assertThat(errorsOfPatch(server, Mistake.FIELD_OF_THE_KEP, CLAIMS, "data", claimStatus(SLOW)))
           .hasSize(1);
     }
   }
@@ -187,13 +185,12 @@ class NoFaultVanishesInTheServerTest {
            "accessMode": "ReadWriteOnce", "volumeMode": "Block"}]}]
         """;
     try (var server = startWithObjects(V1_37)) {
-      assertThat(warningsOrErrorOfPatch(server, Mistake.NONE, "csinodes", "node-a", fault))
-          .isEmpty();
+      assertThat(errorsOfPatch(server, Mistake.NONE, "csinodes", "node-a", fault)).isEmpty();
       for (String value :
           List.of(DRIVER, "StorageDegraded", "Slow", "old", "ReadWriteOnce", "Block")) {
         String other = fault.replace(value, "Other");
         assertThat(
-                warningsOrErrorOfPatch(
+                errorsOfPatch(
                     server, Mistake.NOT_THE_STATUS_SUBRESOURCE, "csinodes", "node-a", other))
             .as(value)
             .hasSize(1);
@@ -205,7 +202,7 @@ class NoFaultVanishesInTheServerTest {
   void aPatchWithThePodFieldsOfBothVersionsLosesNothing() {
     try (var server = startWithObjects(V1_37)) {
       String both = podStatus(SLOW, V1_37) + ", " + podStatus(SLOW, V1_38);
-      assertThat(warningsOrErrorOfPatch(server, Mistake.NONE, "pods", "web", both)).isEmpty();
+      assertThat(errorsOfPatch(server, Mistake.NONE, "pods", "web", both)).isEmpty();
     }
   }
 
@@ -215,7 +212,7 @@ class NoFaultVanishesInTheServerTest {
       server.create(
           "{\"kind\": \"Job\", \"metadata\": {\"namespace\": \"shop\", \"name\": \"a\"}}");
       assertThat(
-              warningsOrErrorOfPatch(
+              errorsOfPatch(
                   server, Mistake.NOT_THE_STATUS_SUBRESOURCE, "jobs", "a", claimStatus(SLOW)))
           .isEmpty();
     }
@@ -225,27 +222,36 @@ class NoFaultVanishesInTheServerTest {
     var server = InMemoryApiServer.start(version);
     server.boundClaim("shop", "data", DRIVER, "vol-1");
     server.runPod("shop", "web", "node-a", "data", "logs");
-    server.create("{\"kind\": \"CSINode\", \"metadata\": {\"name\": \"node-a\"}}");
+    server.create(
+        """
+        {"kind": "CSINode", "metadata": {"name": "node-a"},
+         "spec": {"drivers": [{"name": "disk.example.com", "nodeID": "node-a"}]}}
+        """);
     return server;
   }
 
   /**
-   * Patches fields of an object's status, and returns the warnings, or the error if it is rejected.
-   * It makes the mistakes {@code FIELD_OF_THE_KEP} and {@code NOT_THE_STATUS_SUBRESOURCE}. The
-   * caller makes the other two, in the fields or in the server's setup.
+   * Patches fields of an object's status, and returns the error if there is one. It makes the
+   * mistakes {@code FIELD_OF_THE_KEP} and {@code NOT_THE_STATUS_SUBRESOURCE}. The caller makes the
+   * other two, in the fields or in the server's setup.
    */
-  private static List<String> warningsOrErrorOfPatch(
+  private static List<String> errorsOfPatch(
       InMemoryApiServer server, Mistake mistake, String resource, String name, String fields) {
     String patch =
         "{\"status\": {%s}}"
             .formatted(mistake == Mistake.FIELD_OF_THE_KEP ? inFieldOfTheKep(fields) : fields);
     if (mistake == Mistake.NOT_THE_STATUS_SUBRESOURCE) {
-      return LoggedWarnings.during(() -> server.patch(resource, "shop", name, patch));
+      return errorsOf(() -> server.patch(resource, "shop", name, patch));
     }
+    return errorsOf(() -> server.patchStatus(resource, "shop", name, patch));
+  }
+
+  private static List<String> errorsOf(Runnable write) {
     try {
-      return LoggedWarnings.during(() -> server.patchStatus(resource, "shop", name, patch));
+      write.run();
+      return List.of();
     } catch (IllegalArgumentException e) {
-      return List.of(e.getMessage()); // v1.38 rejects an entry that has lost all its conditions.
+      return List.of(e.getMessage());
     }
   }
 
@@ -266,16 +272,16 @@ class NoFaultVanishesInTheServerTest {
     return json.replace("\"healthConditions\"", "\"conditions\"");
   }
 
-  private static <C extends HealthCondition<C>> void assertWarnsIfLost(
-      List<C> given, List<C> stored, List<String> warnings) {
+  private static <C extends HealthCondition<C>> void assertFailsIfLost(
+      List<C> given, List<C> stored, List<String> errors) {
     boolean isLost = !containsAll(stored, given);
     Statistics.collect(isLost);
     // Some try must lose a fault, or the property would test only one side.
     Statistics.coverage(lost -> lost.check(true).count(count -> count > 0));
     if (isLost) {
-      assertThat(warnings).singleElement().asString().containsIgnoringCase("conditions");
+      assertThat(errors).singleElement().asString().containsIgnoringCase("conditions");
     } else {
-      assertThat(warnings).isEmpty();
+      assertThat(errors).isEmpty();
     }
   }
 

@@ -170,8 +170,13 @@ class PollScopeTest {
         return false;
       }
       responses.put(claim.get().volumeName(), response);
-      response.ifPresentOrElse(
-          report -> monitor.report("shop", name, report), () -> monitor.failCalls("shop", name));
+      try {
+        response.ifPresentOrElse(
+            report -> monitor.report("shop", name, report), () -> monitor.failCalls("shop", name));
+      } catch (IllegalStateException e) {
+        // The simulation breaks bindings on purpose. The monitor has polled all the same.
+        assertThat(e).hasMessageStartingWith("the monitor cannot store");
+      }
       return true;
     }
 

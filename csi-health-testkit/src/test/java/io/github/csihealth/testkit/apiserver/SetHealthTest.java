@@ -69,7 +69,6 @@ class SetHealthTest {
 
   @Test
   void eachDriverOnANodeHasItsOwnStorageHealth() {
-    server.create("{\"kind\": \"CSINode\", \"metadata\": {\"name\": \"n-1\"}}");
     var busy = new StorageHealthCondition(STORAGE_DEGRADED, "Busy", "");
 
     server.setStorageHealth("n-1", "disk.example.com", busy);

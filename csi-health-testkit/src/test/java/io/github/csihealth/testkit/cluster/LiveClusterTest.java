@@ -2,23 +2,21 @@ package io.github.csihealth.testkit.cluster;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.testkit.apiserver.FakeCluster;
-import io.github.csihealth.testkit.support.StandardErrorCapture;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The steps of a history beside an operator that changes PVCs, and beside monitors. */
-@Isolated("It replaces System.err")
 class LiveClusterTest {
 
   private static final String CLAIMS = "persistentvolumeclaims";
@@ -26,9 +24,6 @@ class LiveClusterTest {
   private static final LiveCluster.Key KEY = LiveCluster.KEYS.get(0);
   private static final List<VolumeHealthCondition> FAULT =
       List.of(new VolumeHealthCondition(INACCESSIBLE, "DiskFailure", ""));
-
-  /** Part of the warning that a monitor which the cluster has not started undoes its reports. */
-  private static final String ADVICE_ABOUT_ANOTHER_MONITOR = "startMonitor";
 
   private final LiveCluster cluster = new LiveCluster();
 
@@ -43,13 +38,6 @@ class LiveClusterTest {
 
   private String nameIn(String resource) {
     return resource.equals(CLAIMS) ? KEY.name() : claim().volumeName();
-  }
-
-  private String finishStepAndGetWarnings() {
-    try (var stderr = new StandardErrorCapture()) {
-      cluster.finishStep();
-      return stderr.text();
-    }
   }
 
   @ParameterizedTest
@@ -111,12 +99,13 @@ class LiveClusterTest {
     assertThat(cluster.startMonitor()).isSameAs(cluster.startMonitor());
 
     cluster.report(KEY, FAULT);
-    assertThat(finishStepAndGetWarnings()).doesNotContain(ADVICE_ABOUT_ANOTHER_MONITOR);
+    cluster.finishStep();
     assertThat(claim().health().conditions()).isEqualTo(FAULT);
     assertThat(cluster.server().list("leases")).hasSize(1);
 
     cluster.report(KEY, List.of());
-    assertThat(finishStepAndGetWarnings()).doesNotContain(ADVICE_ABOUT_ANOTHER_MONITOR);
+    cluster.finishStep();
+    assertThat(claim().health().conditions()).isEmpty();
   }
 
   @Test
@@ -132,15 +121,43 @@ class LiveClusterTest {
   }
 
   @Test
-  void anotherMonitorCausesOneWarning() {
-    try (var other = FakeCluster.on(cluster.server())) {
-      other.monitor();
-      cluster.report(KEY, FAULT);
+  void anotherMonitorFailsTheStep() {
+    var other = FakeCluster.on(cluster.server());
+    other.monitor();
+    cluster.report(KEY, FAULT);
 
-      assertThat(finishStepAndGetWarnings())
-          .contains("shop/data-db-0", "LiveCluster.startMonitor()");
-      assertThat(finishStepAndGetWarnings()).doesNotContain(ADVICE_ABOUT_ANOTHER_MONITOR);
-    }
+    assertThatThrownBy(cluster::finishStep)
+        .hasMessageContainingAll("shop/data-db-0", "LiveCluster.startMonitor()");
+    assertThatThrownBy(other::close).hasMessageContaining("shop/data-db-0");
+  }
+
+  @Test
+  void theTestMayRepairAVolume() {
+    cluster.report(KEY, FAULT);
+    cluster.server().setHealth(KEY.namespace(), KEY.name(), Instant.EPOCH);
+
+    cluster.finishStep();
+
+    assertThat(claim().health().conditions()).isEmpty();
+  }
+
+  @Test
+  void aReportSkipsAVolumeOfALostNode() {
+    cluster
+        .server()
+        .patch(
+            VOLUMES,
+            "",
+            nameIn(VOLUMES),
+            """
+            {"spec": {"nodeAffinity": {"required": {"nodeSelectorTerms": [{"matchExpressions":
+              [{"key": "kubernetes.io/hostname", "operator": "In", "values": ["node-1"]}]}]}}}}
+            """);
+    cluster.startMonitor().loseNode("node-1");
+
+    cluster.report(KEY, FAULT);
+
+    assertThat(claim().health().conditions()).hasToString("[Inaccessible/NodeLost]");
   }
 
   @Test

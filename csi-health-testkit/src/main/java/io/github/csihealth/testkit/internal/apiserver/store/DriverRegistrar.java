@@ -38,6 +38,11 @@ final class DriverRegistrar {
     });
   }
 
+  /** Whether the CSINode, which must exist, lists the driver in its spec. */
+  boolean isRegistered(ObjectKey key, String driver) {
+    return hasDriver(store.require(key), driver);
+  }
+
   private static boolean hasDriver(ObjectNode node, String driver) {
     return CsiNode.parse(Json.write(node)).drivers().contains(driver);
   }

@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.internal.apiserver.store;
 
+import static com.google.common.base.Preconditions.checkState;
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
 
@@ -73,6 +74,11 @@ public final class HealthSetter {
             : Optional.of(withDuplicates(health.toJson(driver), conditions));
     requireFeatureGate(); // Check this first, so that a disabled gate leaves no new CSINode behind.
     registrar.register(csiNode, driver);
+    checkState(
+        given.isEmpty() || registrar.isRegistered(csiNode, driver),
+        "CSINode %s does not have the driver %s in spec.drivers, so readers would ignore its faults. Add the driver there. To test a deregistered driver, remove it after this call",
+        csiNode.name(),
+        driver);
     write(csiNode, status -> replaceEntry(status, "storageHealth", driver, entry));
   }
 

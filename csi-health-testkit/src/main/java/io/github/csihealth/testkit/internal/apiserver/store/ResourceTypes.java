@@ -86,7 +86,7 @@ public final class ResourceTypes {
   }
 
   /** Returns the resource of an object, by its kind and, if the object has one, its apiVersion. */
-  ResourceType of(JsonNode object) {
+  public ResourceType of(JsonNode object) {
     String kind = object.path("kind").asText();
     String apiVersion = object.path("apiVersion").asText();
     return find(type ->

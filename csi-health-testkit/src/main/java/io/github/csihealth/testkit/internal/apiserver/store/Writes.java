@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -38,6 +39,8 @@ import java.util.function.UnaryOperator;
 public final class Writes {
   private static final String STATUS = WriteTarget.STATUS;
   private static final String DELETION_TIME = "deletionTimestamp";
+
+  private static final Consumer<ObjectNode> NO_CHECK = _ -> {};
 
   private static final int GENERATED_SUFFIX_LENGTH = 5;
 
@@ -101,6 +104,15 @@ public final class Writes {
    * dropped.
    */
   public ObjectNode createAsGiven(JsonNode given) {
+    return createAsGiven(given, NO_CHECK);
+  }
+
+  /**
+   * Creates an object as {@link #createAsGiven(JsonNode)} does.
+   *
+   * @param check gets the normalized object, and throws to keep it from being stored
+   */
+  public ObjectNode createAsGiven(JsonNode given, Consumer<ObjectNode> check) {
     ResourceType type = types.of(given);
     ObjectNode created = ObjectNormalization.normalize(type, given, version);
     ObjectNode metadata = objectAt(created, "/metadata");
@@ -109,6 +121,7 @@ public final class Writes {
     } else if (!metadata.has("namespace")) {
       metadata.put("namespace", "default");
     }
+    check.accept(created);
     return insert(type, created, object -> ObjectValidation.causesForTestSetup(type, object));
   }
 
@@ -168,7 +181,8 @@ public final class Writes {
           WritePreconditions.checkUid(target.key(), old, replacement);
           new ManagedFields(target, version).recordUpdate(old, replacement);
           return replacement;
-        });
+        },
+        NO_CHECK);
   }
 
   /**
@@ -177,13 +191,24 @@ public final class Writes {
    * @param patch returns a patched copy
    */
   public ObjectNode patch(WriteTarget target, UnaryOperator<JsonNode> patch) {
+    return patch(target, patch, NO_CHECK);
+  }
+
+  /**
+   * Carries out a patch as {@link #patch(WriteTarget, UnaryOperator)} does.
+   *
+   * @param check gets the object as it would be stored, and throws to keep it from being stored
+   */
+  public ObjectNode patch(
+      WriteTarget target, UnaryOperator<JsonNode> patch, Consumer<ObjectNode> check) {
     return update(
         target,
         old -> {
           ObjectNode patched = normalizePatched(target.key(), patch.apply(old));
           new ManagedFields(target, version).recordUpdate(old, patched);
           return patched;
-        });
+        },
+        check);
   }
 
   /** Normalizes a patched object. A malformed result is reported as an invalid patch, with 422. */
@@ -215,7 +240,7 @@ public final class Writes {
         checkAndSetName(key, created);
         return new Applied(create(key.type(), key.namespace(), created), /* isCreated= */ true);
       }
-      return new Applied(update(target, merge), /* isCreated= */ false);
+      return new Applied(update(target, merge, NO_CHECK), /* isCreated= */ false);
     });
   }
 
@@ -225,7 +250,8 @@ public final class Writes {
    *
    * @param change returns a changed copy
    */
-  private ObjectNode update(WriteTarget target, UnaryOperator<ObjectNode> change) {
+  private ObjectNode update(
+      WriteTarget target, UnaryOperator<ObjectNode> change, Consumer<ObjectNode> check) {
     ObjectKey key = target.key();
     return store.exclusively(() -> {
       ObjectNode old = store.require(key);
@@ -238,6 +264,7 @@ public final class Writes {
         new DroppedFields(status, old.path(STATUS)).drop(key.type(), version, healthEnabled);
       }
       requireValid(target, changed, old);
+      check.accept(changed);
       if (changed.path("metadata").has(DELETION_TIME) && !hasFinalizers(changed)) {
         return store.remove(key, changed);
       }
