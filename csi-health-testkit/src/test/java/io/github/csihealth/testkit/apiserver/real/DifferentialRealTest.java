@@ -190,6 +190,24 @@ class DifferentialRealTest {
   }
 
   @Test
+  void emptyAndNullModesOfAStorageConditionAreTreatedAlike() throws Exception {
+    servers.runWithVolumeHealth(true);
+    Twin csiNode = Twin.create(servers, BuiltInTypes.CSI_NODE, "modes");
+
+    for (String field : List.of("accessMode", "volumeMode")) {
+      for (String value : List.of("\"\"", "null", "7")) {
+        String patch =
+            """
+            {"status": {"storageHealth": [{"name": "disks", "healthConditions": [
+              {"status": "StorageDegraded", "reason": "Slow", "%s": %s}]}]}}
+            """
+                .formatted(field, value);
+        csiNode.assertSameOutcome(StatusWrite.patch(Rest.MERGE, Rest.json(patch)));
+      }
+    }
+  }
+
+  @Test
   void appliedMetadataIsMergedAlike() throws Exception {
     servers.runWithVolumeHealth(true);
 

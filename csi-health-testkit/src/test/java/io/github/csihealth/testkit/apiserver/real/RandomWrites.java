@@ -148,8 +148,8 @@ final class RandomWrites {
         condition.put("message", dice.oneOf(dice.oneIn(10) ? EDGE_MESSAGES : MESSAGES));
       }
       if (type.equals(BuiltInTypes.CSI_NODE) && dice.oneIn(3)) {
-        condition.put("accessMode", dice.oneOf("ReadWriteOnce", "ReadWriteMany", "Other"));
-        condition.put("volumeMode", dice.oneOf("Filesystem", "Block", "Other"));
+        condition.put("accessMode", dice.oneOf("ReadWriteOnce", "ReadWriteMany", "Other", ""));
+        condition.put("volumeMode", dice.oneOf("Filesystem", "Block", "Other", ""));
         condition.put("lastTransitionTime", dice.oneOf(TIMES));
       }
     }

@@ -106,8 +106,8 @@ final class HealthNormalization {
           condition.copyText("status");
           condition.copyText("reason");
           condition.copyOptionalText("message");
-          condition.copyOptionalText("accessMode");
-          condition.copyOptionalText("volumeMode");
+          condition.copyNullableText("accessMode");
+          condition.copyNullableText("volumeMode");
           condition.copyTime("lastTransitionTime");
         });
   }
@@ -152,6 +152,13 @@ final class HealthNormalization {
     copyText(field);
     if (stored.path(field).asText().isEmpty()) {
       stored.remove(field);
+    }
+  }
+
+  /** Copies a string that is a pointer in Go, so that an empty one differs from a missing one. */
+  private void copyNullableText(String field) {
+    if (given.hasNonNull(field)) {
+      copyText(field);
     }
   }
 
