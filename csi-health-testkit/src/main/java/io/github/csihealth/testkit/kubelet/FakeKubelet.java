@@ -59,7 +59,8 @@ import java.util.function.Predicate;
  *       InMemoryApiServer#runPod(String, String, String, String...) runPod} create such objects.
  *       The kubelet skips all other volumes, including inline CSI volumes. The driver must offer
  *       the node capability GET_VOLUME_HEALTH. Read the result with {@link Pod#volumeHealthOf}, by
- *       the volume's name in the pod.
+ *       the volume's name in the pod. If the pod names one PVC twice, only the first name gets
+ *       health, as with a real kubelet.
  *   <li><b>On the CSINode:</b> the driver offers the node capability GET_STORAGE_HEALTH; no pod is
  *       needed. The first successful NodeGetStorageHealth creates the CSINode, with the node's name
  *       and with the driver in {@code spec.drivers}. If the CSINode exists already, add the driver
@@ -171,9 +172,11 @@ public final class FakeKubelet {
    * <p>The kubelet calls the functions for each request and makes their results absolute, except
    * that it omits an empty path. It creates no directories, so you can also test a missing one.
    *
-   * @param publish returns the {@code volume_publish_path} for a pod and a volume ID
+   * @param publish returns the {@code volume_publish_path} for a pod and a volume ID. As with a
+   *     real kubelet, a raw block volume gets none
    * @param staging returns the {@code staging_target_path} for a volume ID, which all pods share.
-   *     As with a real kubelet, it is sent even if the driver does not stage volumes
+   *     As with a real kubelet, it is sent even if the driver does not stage volumes. For a raw
+   *     block volume, a real kubelet sends its global map path
    */
   public FakeKubelet withPaths(
       BiFunction<Pod, String, Path> publish, Function<String, Path> staging) {

@@ -1,7 +1,9 @@
 package io.github.csihealth.testkit.kubelet;
 
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
+import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
+import io.github.csihealth.model.VolumeMode;
 import java.nio.file.Path;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -12,12 +14,14 @@ record VolumePaths(BiFunction<Pod, String, Path> publish, Function<String, Path>
   /** Gives empty paths, which a request omits. */
   static final VolumePaths NONE = new VolumePaths((pod, id) -> Path.of(""), id -> Path.of(""));
 
-  NodeGetVolumeHealthRequest request(Pod pod, String volumeId) {
-    return NodeGetVolumeHealthRequest.newBuilder()
-        .setVolumeId(volumeId)
-        .setVolumePublishPath(absolute(publish.apply(pod, volumeId)))
-        .setStagingTargetPath(absolute(staging.apply(volumeId)))
-        .build();
+  NodeGetVolumeHealthRequest request(Pod pod, PersistentVolume volume) {
+    String volumeId = volume.volumeHandle();
+    var request = NodeGetVolumeHealthRequest.newBuilder().setVolumeId(volumeId);
+    // A kubelet takes the publish path from the volume's mounter, and a raw block volume has none.
+    if (volume.volumeMode() != VolumeMode.BLOCK) {
+      request.setVolumePublishPath(absolute(publish.apply(pod, volumeId)));
+    }
+    return request.setStagingTargetPath(absolute(staging.apply(volumeId))).build();
   }
 
   /**
