@@ -13,8 +13,6 @@ import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.testkit.kubelet.FakeKubelet.Problem;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -32,8 +30,6 @@ import java.util.function.Consumer;
  */
 final class CsiNodeStatus {
 
-  private static final Logger LOGGER = System.getLogger(FakeKubelet.class.getName());
-
   private static final String CSI_NODES = "/apis/storage.k8s.io/v1/csinodes";
 
   /**
@@ -49,8 +45,6 @@ final class CsiNodeStatus {
   private final String node;
   private final ApiCalls api;
   private final InstantSource clock;
-  private boolean isDeregistered;
-  private boolean hasWarnedOfRegistration;
 
   CsiNodeStatus(String node, ApiCalls api, InstantSource clock) {
     this.node = node;
@@ -58,21 +52,17 @@ final class CsiNodeStatus {
     this.clock = clock;
   }
 
-  /** Polls the driver for the health of its storage, and writes it if it has changed. */
+  /** Registers the driver, polls the health of its storage, and writes that if it has changed. */
   void poll(String driver, NodeCalls calls, Collection<Problem> problems) throws ApiCallException {
     KubernetesVersion version = api.getOrFetchVersion();
     Consumer<String> reportProblem = text -> problems.add(Problem.general(text));
     Optional<List<StorageHealthCondition>> response =
         calls.getStorageHealth(version, reportProblem);
+    JsonNode csiNode = register(driver);
     if (response.isEmpty()) {
       return; // The stored health stays as it is.
     }
     List<StorageHealthCondition> reported = sorted(response.get());
-    JsonNode csiNode = getOrCreate(driver);
-    boolean reportsFaults = !reported.isEmpty();
-    if (reportsFaults) {
-      warnOnceIfNotRegistered(csiNode, driver);
-    }
     List<StorageHealthCondition> stored = storedHealth(csiNode, driver);
     List<StorageHealthCondition> desired = desiredHealth(reported, stored, version);
     if (!ignoringMessagesAndTimes(stored).equals(ignoringMessagesAndTimes(desired))) {
@@ -84,19 +74,8 @@ final class CsiNodeStatus {
     }
     // A healthy response has no messages that could be lost, even if the stored healthy condition
     // has a message.
-    if (reportsFaults && !messages(stored).equals(messages(desired))) {
+    if (!reported.isEmpty() && !messages(stored).equals(messages(desired))) {
       reportProblem.accept("new messages are stored only with a new status or reason");
-    }
-  }
-
-  /** Logs instead of reporting a problem, because the health is stored all the same. */
-  private void warnOnceIfNotRegistered(JsonNode csiNode, String driver) {
-    if (!hasWarnedOfRegistration && !CsiNode.fromTree(csiNode).drivers().contains(driver)) {
-      hasWarnedOfRegistration = true;
-      LOGGER.log(
-          Level.WARNING,
-          "Driver %s is not registered in CSINode %s, so readers such as PodStorageHealth ignore its storage faults. Add it to spec.drivers"
-              .formatted(driver, node));
     }
   }
 
@@ -122,23 +101,22 @@ final class CsiNodeStatus {
       }
     }
     csiNode = api.patch(CSI_NODES + "/" + node, patch);
-    isDeregistered = true;
     if (api.getOrFetchVersion() != V1_37) {
       writeHealth(csiNode, driver, List.of());
     }
   }
 
-  /** Undoes {@link #deregister}, if that was called. */
-  void registerIfDeregistered(String driver) throws ApiCallException {
-    if (isDeregistered) {
-      JsonNode csiNode = getOrCreate(driver);
-      ArrayNode drivers = withoutDriver(csiNode.at("/spec/drivers"), driver);
-      drivers.addObject().put("name", driver).put("nodeID", node);
-      ObjectNode patch = newConditionalPatch(csiNode);
-      patch.putObject("spec").set("drivers", drivers);
-      api.patch(CSI_NODES + "/" + node, patch);
-      isDeregistered = false;
+  /** Adds the driver to the spec of the CSINode unless it is there, and returns the CSINode. */
+  private JsonNode register(String driver) throws ApiCallException {
+    JsonNode csiNode = getOrCreate(driver);
+    if (CsiNode.fromTree(csiNode).drivers().contains(driver)) {
+      return csiNode;
     }
+    ArrayNode drivers = withoutDriver(csiNode.at("/spec/drivers"), driver);
+    drivers.addObject().put("name", driver).put("nodeID", node);
+    ObjectNode patch = newConditionalPatch(csiNode);
+    patch.putObject("spec").set("drivers", drivers);
+    return api.patch(CSI_NODES + "/" + node, patch);
   }
 
   /**

@@ -62,10 +62,9 @@ import java.util.function.Predicate;
  *       the volume's name in the pod. If the pod names one PVC twice, only the first name gets
  *       health, as with a real kubelet.
  *   <li><b>On the CSINode:</b> the driver offers the node capability GET_STORAGE_HEALTH; no pod is
- *       needed. The first successful NodeGetStorageHealth creates the CSINode, with the node's name
- *       and with the driver in {@code spec.drivers}. If the CSINode exists already, add the driver
- *       to that list yourself, or readers such as {@code PodStorageHealth} ignore its faults. Read
- *       the result with {@code server.csiNode(node).storageHealthOf(driverName)}.
+ *       needed. A poll registers the driver in the {@code spec.drivers} of the CSINode with the
+ *       node's name, and creates that object if it is missing. Read the result with {@code
+ *       server.csiNode(node).storageHealthOf(driverName)}.
  *   <li><b>On a PVC:</b> a kubelet never writes there. Also start a {@code HealthMonitor} from
  *       {@code csi-health-runtime}, with the driver's name, a client for {@link
  *       InMemoryApiServer#url}, and a {@code CsiSource} for the driver's Controller service. It
@@ -73,10 +72,9 @@ import java.util.function.Predicate;
  *       interval, and wait until {@link InMemoryApiServer#claim} has the health.
  * </ul>
  *
- * <p>For a node with several drivers, create a kubelet for each, and list all drivers in the
- * CSINode. Each kubelet changes only the health of its own driver's volumes. Poll them one after
- * another: with concurrent polls, one can overwrite what another has just stored in the same pod,
- * until the next poll.
+ * <p>For a node with several drivers, create a kubelet for each. Each kubelet changes only the
+ * health of its own driver's volumes. Poll them one after another: with concurrent polls, one can
+ * overwrite what another has just stored in the same pod, until the next poll.
  */
 @Alpha("the kubelet of v1.37 does this only behind the alpha feature gate CSIVolumeHealth")
 @CheckReturnValue
@@ -200,7 +198,6 @@ public final class FakeKubelet {
    *   <li>The kubelet has never had a volume to poll, although there are pods, and a volume that no
    *       other kubelet is known to poll. It knows the kubelets of other nodes once they are
    *       created, and one of its own node once that driver is in the CSINode.
-   *   <li>The driver reports a storage fault, but the CSINode does not list the driver.
    * </ul>
    *
    * @return the reasons why health was not stored as the driver reported it; empty if all of it was
@@ -221,7 +218,6 @@ public final class FakeKubelet {
                 "GetPluginInfo failed or returned no name, so the kubelet does not poll the driver"));
         return List.copyOf(problems);
       }
-      csiNode.registerIfDeregistered(driverName.get());
       pods.poll(driverName.get(), calls, problems);
       csiNode.poll(driverName.get(), calls, problems);
     } catch (ApiCallException e) {
