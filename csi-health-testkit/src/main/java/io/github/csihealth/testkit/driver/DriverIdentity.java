@@ -64,6 +64,10 @@ final class DriverIdentity {
     nodeAdvertisesVolumeCondition = true;
   }
 
+  boolean offers(NodeServiceCapability.RPC.Type type) {
+    return nodeCapabilities.contains(type);
+  }
+
   /** Fails the current RPC with UNIMPLEMENTED unless the Controller service has the capability. */
   void requireOffered(ControllerServiceCapability.RPC.Type type) {
     if (!controllerCapabilities.contains(type)) {
@@ -73,7 +77,7 @@ final class DriverIdentity {
 
   /** Fails the current RPC with UNIMPLEMENTED unless the Node service has the capability. */
   void requireOffered(NodeServiceCapability.RPC.Type type) {
-    if (!nodeCapabilities.contains(type)) {
+    if (!offers(type)) {
       throw notOffered(type);
     }
   }

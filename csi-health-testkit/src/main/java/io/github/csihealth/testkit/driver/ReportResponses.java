@@ -82,6 +82,14 @@ final class ReportResponses {
     storage = null;
   }
 
+  boolean hasVolumeFault(String volumeId) {
+    return !volumes.getOrDefault(volumeId, VolumeHealthReport.HEALTHY).isHealthy();
+  }
+
+  Optional<StorageHealthReport> storage() {
+    return Optional.ofNullable(storage);
+  }
+
   private void createServicesOnce() {
     if (services != null) {
       return;

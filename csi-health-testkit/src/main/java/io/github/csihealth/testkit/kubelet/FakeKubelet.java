@@ -7,6 +7,7 @@ import io.github.csihealth.model.Pod;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.internal.Reconnects;
+import io.github.csihealth.testkit.kubelet.NodeCalls.Plugin;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates the health reporting of one node's kubelet: it polls a CSI driver, and stores the
@@ -86,7 +87,6 @@ public final class FakeKubelet {
   private final String node;
   private final Channel driver;
   private final ApiServer server;
-  private final Predicate<List<Pod>> missesVolumes;
   private final Duration timeout;
   private final InstantSource clock;
   private final VolumePaths paths;
@@ -94,27 +94,32 @@ public final class FakeKubelet {
   private final PodStatuses pods;
   private final CsiNodeStatus csiNode;
 
-  /** The last name that GetPluginInfo has returned; empty while no driver is registered. */
-  private Optional<String> driverName = Optional.empty();
+  // Both are null if the kubelet writes to a real API server.
+  private final @Nullable InMemoryApiServer inMemory;
+  private final @Nullable IdleCheck idleCheck;
+
+  /** The last result of GetPluginInfo; empty while no driver is registered. */
+  private Optional<Plugin> plugin = Optional.empty();
 
   private FakeKubelet(
       String node,
       Channel driver,
       ApiServer server,
-      Predicate<List<Pod>> missesVolumes,
+      @Nullable InMemoryApiServer inMemory,
       Duration timeout,
       InstantSource clock,
       VolumePaths paths) {
     this.node = node;
     this.driver = driver;
     this.server = server;
-    this.missesVolumes = missesVolumes;
+    this.inMemory = inMemory;
     this.timeout = timeout;
     this.clock = clock;
     this.paths = paths;
     var api = new ApiCalls(server);
     this.calls = new NodeCalls(driver, timeout);
-    this.pods = new PodStatuses(node, api, clock, paths, new NoVolumeWarning(node, missesVolumes));
+    this.pods = new PodStatuses(node, api, clock, paths);
+    this.idleCheck = inMemory == null ? null : new IdleCheck(inMemory, node);
     this.csiNode = new CsiNodeStatus(node, api, clock);
   }
 
@@ -127,7 +132,7 @@ public final class FakeKubelet {
    */
   public static FakeKubelet of(String node, Channel driver, InMemoryApiServer server) {
     var http = new HttpApiServer(server.url(), server.version());
-    return withDefaults(node, driver, http, NoVolumeWarning.register(server, node));
+    return withDefaults(node, driver, http, server);
   }
 
   /**
@@ -138,13 +143,13 @@ public final class FakeKubelet {
    * @param driver a channel to the driver's Identity and Node services
    */
   static FakeKubelet of(String node, Channel driver, ApiServer server) {
-    return withDefaults(node, driver, server, NoVolumeWarning::haveVolumes);
+    return withDefaults(node, driver, server, /* inMemory= */ null);
   }
 
   private static FakeKubelet withDefaults(
-      String node, Channel driver, ApiServer server, Predicate<List<Pod>> missesVolumes) {
+      String node, Channel driver, ApiServer server, @Nullable InMemoryApiServer inMemory) {
     return new FakeKubelet(
-        node, driver, server, missesVolumes, CSI_TIMEOUT, InstantSource.system(), VolumePaths.NONE);
+        node, driver, server, inMemory, CSI_TIMEOUT, InstantSource.system(), VolumePaths.NONE);
   }
 
   /**
@@ -152,7 +157,7 @@ public final class FakeKubelet {
    * clock. It keeps this kubelet's other settings, but no state from earlier polls.
    */
   public FakeKubelet withClock(InstantSource clock) {
-    return new FakeKubelet(node, driver, server, missesVolumes, timeout, clock, paths);
+    return new FakeKubelet(node, driver, server, inMemory, timeout, clock, paths);
   }
 
   /**
@@ -160,7 +165,7 @@ public final class FakeKubelet {
    * settings, but no state from earlier polls.
    */
   public FakeKubelet withTimeout(Duration timeout) {
-    return new FakeKubelet(node, driver, server, missesVolumes, timeout, clock, paths);
+    return new FakeKubelet(node, driver, server, inMemory, timeout, clock, paths);
   }
 
   /**
@@ -179,7 +184,7 @@ public final class FakeKubelet {
   public FakeKubelet withPaths(
       BiFunction<Pod, String, Path> publish, Function<String, Path> staging) {
     return new FakeKubelet(
-        node, driver, server, missesVolumes, timeout, clock, new VolumePaths(publish, staging));
+        node, driver, server, inMemory, timeout, clock, new VolumePaths(publish, staging));
   }
 
   /** Returns the name of the kubelet's node. */
@@ -192,13 +197,18 @@ public final class FakeKubelet {
    * to the API server. A real kubelet does this once a minute. Failed RPCs and API requests are
    * returned as problems, not thrown.
    *
-   * <p>Two likely mistakes in a test are not returned as problems, but logged once as warnings:
+   * <p>If the kubelet has never had a volume, as with a misspelled name, it also returns a problem
+   * for each unhealthy volume of a {@code FakeDriver} that no kubelet can see:
    *
    * <ul>
-   *   <li>The kubelet has never had a volume to poll, although there are pods, and a volume that no
-   *       other kubelet is known to poll. It knows the kubelets of other nodes once they are
-   *       created, and one of its own node once that driver is in the CSINode.
+   *   <li>Pods use the volume, but only on nodes for which no kubelet has been created.
+   *   <li>No pod uses the volume. This is accepted if the test has something else to report: the
+   *       driver has a storage fault, another kubelet has one of its volumes, or a client has
+   *       already polled it for volume health.
    * </ul>
+   *
+   * <p>The kubelet cannot know the faults of any other driver. It logs a warning once if pods have
+   * volumes, but no kubelet has one of that driver.
    *
    * @return the reasons why health was not stored as the driver reported it; empty if all of it was
    */
@@ -211,15 +221,18 @@ public final class FakeKubelet {
     }
     var problems = new ArrayList<Problem>();
     try {
-      driverName = calls.getDriverName().or(() -> driverName);
-      if (driverName.isEmpty()) {
+      plugin = calls.getPlugin().or(() -> plugin);
+      if (plugin.isEmpty()) {
         problems.add(
             Problem.general(
                 "GetPluginInfo failed or returned no name, so the kubelet does not poll the driver"));
         return List.copyOf(problems);
       }
-      pods.poll(driverName.get(), calls, problems);
-      csiNode.poll(driverName.get(), calls, problems);
+      pods.poll(plugin.get().name(), calls, problems);
+      if (idleCheck != null && !pods.hasHadVolume()) {
+        problems.addAll(idleCheck.run(plugin.get()));
+      }
+      csiNode.poll(plugin.get().name(), calls, problems);
     } catch (ApiCallException e) {
       problems.add(Problem.general(e.getMessage()));
     }
@@ -235,16 +248,16 @@ public final class FakeKubelet {
    *     change
    */
   public synchronized void deregisterDriver() {
-    String name =
-        driverName.orElseThrow(() ->
+    Plugin registered =
+        plugin.orElseThrow(() ->
             new IllegalStateException(
                 "no driver is registered. A poll() registers the driver if GetPluginInfo returns its name"));
     try {
-      csiNode.deregister(name);
+      csiNode.deregister(registered.name());
     } catch (ApiCallException e) {
       throw new IllegalStateException(e.getMessage(), e);
     }
-    driverName = Optional.empty();
+    plugin = Optional.empty();
   }
 
   /**

@@ -15,12 +15,16 @@ import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.testkit.internal.FakeDriverLink;
 import io.grpc.Channel;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -29,14 +33,28 @@ import java.util.function.Consumer;
  */
 record NodeCalls(Channel driver, Duration timeout) {
 
-  /** Returns the driver's name; empty if GetPluginInfo fails or returns none. */
-  Optional<String> getDriverName() {
+  /**
+   * A driver that has responded to GetPluginInfo.
+   *
+   * @param fake empty unless the driver is a {@code FakeDriver}
+   */
+  record Plugin(String name, Optional<FakeDriverLink> fake) {}
+
+  /** Identifies the driver; empty if GetPluginInfo fails or returns no name. */
+  Optional<Plugin> getPlugin() {
+    var headers = new AtomicReference<Metadata>();
+    var trailers = new AtomicReference<Metadata>();
     try {
       var info =
           IdentityGrpc.newBlockingStub(driver)
+              .withInterceptors(MetadataUtils.newCaptureMetadataInterceptor(headers, trailers))
               .withDeadlineAfter(NANOSECONDS.convert(timeout), NANOSECONDS)
               .getPluginInfo(GetPluginInfoRequest.getDefaultInstance());
-      return Optional.of(info.getName()).filter(name -> !name.isEmpty());
+      if (info.getName().isEmpty()) {
+        return Optional.empty();
+      }
+      var fake = Optional.ofNullable(headers.get()).flatMap(FakeDriverLink::find);
+      return Optional.of(new Plugin(info.getName(), fake));
     } catch (StatusRuntimeException e) {
       return Optional.empty();
     }
