@@ -154,6 +154,15 @@ class IdleCheckTest {
   }
 
   @Test
+  void aKubeletWithAVolumeAcceptsTheFaultsOfOtherVolumes() {
+    runPodOn("node-b");
+    server.boundClaim("shop", "logs", "disks", "vol-2");
+    server.runPod("shop", "db", "node-a", "logs");
+    driver.healthy("vol-2").setHealth("unused", OFFLINE);
+    assertThat(kubelet.poll()).isEmpty();
+  }
+
+  @Test
   void theDriverOfAnotherKubeletMayHaveTheFault() {
     runPodOn("node-a");
     try (var shares = FakeDriver.start().named("shares")) {
