@@ -151,7 +151,6 @@ public final class InMemoryApiServer implements AutoCloseable {
                 server::exclusively,
                 server::deletions,
                 () -> server.store.exclusively(server.fixtureFaults::erased),
-                server::addIndex,
                 server.router::setUnusualReads));
   }
 

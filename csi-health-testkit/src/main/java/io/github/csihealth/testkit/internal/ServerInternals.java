@@ -21,7 +21,6 @@ public final class ServerInternals {
   private final Consumer<Runnable> exclusiveRunner;
   private final Supplier<List<Deletion>> deletions;
   private final Supplier<List<String>> erasedFaults;
-  private final Consumer<ObjectIndex> indexAdder;
   private final Consumer<Boolean> unusualReadsSetter;
 
   /**
@@ -41,12 +40,10 @@ public final class ServerInternals {
       Consumer<Runnable> exclusiveRunner,
       Supplier<List<Deletion>> deletions,
       Supplier<List<String>> erasedFaults,
-      Consumer<ObjectIndex> indexAdder,
       Consumer<Boolean> unusualReadsSetter) {
     this.exclusiveRunner = exclusiveRunner;
     this.deletions = deletions;
     this.erasedFaults = erasedFaults;
-    this.indexAdder = indexAdder;
     this.unusualReadsSetter = unusualReadsSetter;
   }
 
@@ -65,11 +62,6 @@ public final class ServerInternals {
   /** Runs an action while no request or simulated controller can change the server's objects. */
   public void exclusively(Runnable action) {
     exclusiveRunner.accept(action);
-  }
-
-  /** Adds all stored objects to the index, and keeps it up to date from now on. */
-  public void addIndex(ObjectIndex index) {
-    indexAdder.accept(index);
   }
 
   /**

@@ -4,7 +4,7 @@
  * release.
  *
  * <p>Tests: {@code RealisticObjectsTest}, {@code ReleasedVolumeRealTest}, {@code EachStatusTest},
- * {@code VolumeUsesTest} and {@code FakeDriverTest}.
+ * {@code IdleCheckTest} and {@code FakeDriverTest}.
  */
 @NullMarked
 package io.github.csihealth.testkit.internal;

@@ -71,7 +71,6 @@ public final class FakePollBenchmark {
         server.boundClaim("shop", "data-" + i, driver.name(), "vol-" + i);
         server.runPod("shop", "web-" + i, "node-" + i / PODS_PER_NODE, "data-" + i);
       }
-      // Without a kubelet for each node, the idle one would warn once, and then check no more.
       for (int node = 0; node < pods / PODS_PER_NODE; node++) {
         var _ = FakeKubelet.of("node-" + node, driver.channel(), server);
       }
