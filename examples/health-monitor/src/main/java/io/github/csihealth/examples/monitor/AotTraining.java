@@ -1,17 +1,14 @@
 package io.github.csihealth.examples.monitor;
 
-import io.github.csihealth.csi.v1.VolumeHealthErrorType;
+import static java.util.Objects.requireNonNull;
+
 import io.github.csihealth.examples.monitor.telemetry.Logs;
-import io.github.csihealth.model.KubernetesVersion;
-import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
-import io.github.csihealth.testkit.driver.FakeDriver;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
-import java.time.Instant;
 import javax.crypto.Cipher;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -23,40 +20,35 @@ import javax.net.ssl.SSLEngine;
  */
 final class AotTraining {
 
-  /** Generous, because image builds for other CPU architectures are slow. */
-  private static final Duration TIMEOUT = Duration.ofMinutes(5);
-
   private AotTraining() {}
 
-  public static void main(String[] args)
-      throws GeneralSecurityException, IOException, InterruptedException {
+  public static void main(String[] args) throws GeneralSecurityException, IOException {
     Logs.silence();
     loadTls();
-    var driver = FakeDriver.start();
-    var server = InMemoryApiServer.start(KubernetesVersion.V1_37);
-    // An unhealthy volume with a bound PVC makes the sidecar emit an Event.
-    server.boundClaim("shop", "orders", driver.name(), "vol");
-    driver.setHealth(
-        "vol", FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "ReplicaDown", "1 of 3"));
-    Path kubeconfig =
-        Files.writeString(Files.createTempFile("training", ".yaml"), server.kubeconfig());
-    kubeconfig.toFile().deleteOnExit();
+    BufferedReader fakes = startFakes().inputReader();
+    String address = requireNonNull(fakes.readLine(), "the fakes have not started");
+    String kubeconfig = fakes.readLine();
     String[] sidecarArgs = {
       "run",
-      "--csi-address=" + driver.endpoint(),
+      "--csi-address=" + address,
       "--kubeconfig=" + kubeconfig,
       "--http-endpoint=127.0.0.1:0",
       "--leader-election",
       "--leader-election-namespace=default"
     };
     new Thread(() -> HealthMonitor.main(sidecarArgs)).start();
-    Instant deadline = Instant.now().plus(TIMEOUT);
-    while (server.list("events").isEmpty() && Instant.now().isBefore(deadline)) {
-      Thread.sleep(20);
-    }
-    int exitCode = server.list("events").isEmpty() ? 1 : 0;
-    driver.close(); // Removes the driver's socket file.
-    System.exit(exitCode);
+    boolean hasEvent = Boolean.parseBoolean(fakes.readLine());
+    System.exit(hasEvent ? 0 : 1);
+  }
+
+  /** Starts the fakes in another JVM, or their classes would take memory in every sidecar. */
+  private static Process startFakes() throws IOException {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String classPath = System.getProperty("java.class.path");
+    return new ProcessBuilder(
+            java, "-XX:TieredStopAtLevel=1", "-cp", classPath, TrainingFakes.class.getName())
+        .redirectError(Redirect.INHERIT)
+        .start();
   }
 
   /**
