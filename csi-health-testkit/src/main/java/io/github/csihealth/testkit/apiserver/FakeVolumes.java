@@ -135,14 +135,10 @@ final class FakeVolumes {
         expected.entrySet().stream()
             .anyMatch(field ->
                 !reference.path(field.getKey()).asText(field.getValue()).equals(field.getValue()));
-    if (!isForAnotherClaim && !isReleased(volume.get())) {
+    if (!isForAnotherClaim) {
       objects.patch(VOLUMES, volume.get(), "spec", Map.of("claimRef", expected));
       objects.patch(VOLUMES, volume.get(), "status", Map.of("phase", "Bound"));
     }
-  }
-
-  private static boolean isReleased(ObjectNode volume) {
-    return volume.at("/status/phase").asText().equals("Released");
   }
 
   private void provision(ObjectNode claim) {
@@ -169,7 +165,7 @@ final class FakeVolumes {
   /** Releases a PV whose PVC is gone, and destroys a Released PV if its policy is Delete. */
   private void reclaim(ObjectNode volume) {
     String phase = volume.at("/status/phase").asText();
-    boolean isReleased = isReleased(volume);
+    boolean isReleased = phase.equals("Released");
     if (phase.equals("Bound") && hasLostItsClaim(volume)) {
       objects.patch(VOLUMES, volume, "status", Map.of("phase", "Released"));
       isReleased = true;
