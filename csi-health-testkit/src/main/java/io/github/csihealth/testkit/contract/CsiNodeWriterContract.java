@@ -42,7 +42,8 @@ public abstract class CsiNodeWriterContract {
    * @param csiNode the JSON of the CSINode, as the API server returned it
    * @param driver the name of the driver, which you can set with {@link ContractOptions#driverName}
    * @param report the latest report about the driver's storage backend. It is {@link
-   *     StorageHealthReport#UNKNOWN} after a failed check
+   *     StorageHealthReport#UNKNOWN} after a failed check, and partly unknown if another check has
+   *     found a fault
    * @param now the current time, to use as the transition time of new conditions
    * @return the result of {@link HealthPatch#ofCsiNode}, or {@code new HealthPatch(path, body)} for
    *     a patch that you build yourself; empty if there is nothing to write
@@ -80,7 +81,7 @@ public abstract class CsiNodeWriterContract {
             (node, call) ->
                 patch(node, options.driverName, (StorageHealthReport) call.report(), call.now()),
             this::contentType);
-    var inputs = FunctionContracts.defaultInputs(StorageKind.STORAGE, options);
+    var inputs = FunctionContracts.defaultInputs(StorageKind.STORAGE);
     return new WriterTrial<>(writer, inputs, options).tests();
   }
 }

@@ -6,7 +6,6 @@ import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.testkit.internal.reconciler.HealthKind;
 import io.github.csihealth.testkit.internal.reconciler.ReconcilerInputs;
-import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -19,20 +18,13 @@ final class FunctionContracts {
 
   static ReconcilerInputs<VolumeHealthCondition> volumeInputs(ContractOptions options) {
     if (options.hasCustomConditions) {
-      return inputs(VOLUME, options.conditions, options.maxConditions, options);
+      return new ReconcilerInputs<>(VOLUME, options.conditions, options.maxConditions);
     }
-    return defaultInputs(VOLUME, options);
+    return defaultInputs(VOLUME);
   }
 
-  static <C extends HealthCondition<C>> ReconcilerInputs<C> defaultInputs(
-      HealthKind<C> kind, ContractOptions options) {
-    return inputs(kind, kind.defaultPool(), ReconcilerInputs.MAX_CONDITIONS, options);
-  }
-
-  private static <C extends HealthCondition<C>> ReconcilerInputs<C> inputs(
-      HealthKind<C> kind, List<C> pool, int perVolume, ContractOptions options) {
-    boolean hasPartlyUnknownReports = options.isEnabled(ContractRule.PARTLY_FAILED_CHECKS_ONLY_ADD);
-    return new ReconcilerInputs<>(kind, pool, perVolume, hasPartlyUnknownReports);
+  static <C extends HealthCondition<C>> ReconcilerInputs<C> defaultInputs(HealthKind<C> kind) {
+    return new ReconcilerInputs<>(kind, kind.defaultPool(), ReconcilerInputs.MAX_CONDITIONS);
   }
 
   static String describeHistory(long seed) {

@@ -54,7 +54,7 @@ public abstract class PodWriterContract {
    * @param pod the JSON of the pod, as the API server returned it
    * @param volume the name of the volume in the pod's {@code spec.volumes}
    * @param report the volume's latest report. It is {@link VolumeHealthReport#UNKNOWN} after a
-   *     failed check
+   *     failed check, and partly unknown if another check has found a fault
    * @param now the current time, to use as the transition time
    * @return the result of {@link HealthPatch#ofPod}, or {@code new HealthPatch(path, body)} for a
    *     patch that you build yourself; empty if there is nothing to write

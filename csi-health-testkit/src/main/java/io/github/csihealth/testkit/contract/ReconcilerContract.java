@@ -26,9 +26,7 @@ import org.junit.jupiter.api.TestFactory;
  * <p>Your class inherits one test for each {@link ContractRule} that applies to a pure function:
  * those about storing, replacing and clearing conditions, unchanged health, the transition time,
  * failed checks and unknown statuses. Six of them are optional, because they are choices of {@code
- * HealthReconciler} and not of the KEP. The function gets the partly unknown reports of {@link
- * VolumeHealthReport#combine} only if you enable {@link
- * ContractRule#PARTLY_FAILED_CHECKS_ONLY_ADD}.
+ * HealthReconciler} and not of the KEP.
  *
  * <p>The contract passes each kind of status that an API server can hold: absent, {@code Healthy},
  * {@code Unknown}, without a time, and with up to 16 conditions. It combines each with every report
@@ -51,7 +49,8 @@ public abstract class ReconcilerContract {
    *
    * @param stored the PVC's current health; {@link VolumeHealthStatus#ABSENT} if it has none
    * @param report the driver's latest report, which may have unrecognized conditions. It is {@link
-   *     VolumeHealthReport#UNKNOWN} after a failed check
+   *     VolumeHealthReport#UNKNOWN} after a failed check, and {@linkplain
+   *     VolumeHealthReport#combine partly unknown} if another check has found a fault
    * @param now the current time, to use as the transition time
    * @return the health to store, or a status equal to {@code stored} if there is nothing to write;
    *     never null

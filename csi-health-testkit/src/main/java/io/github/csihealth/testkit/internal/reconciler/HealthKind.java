@@ -3,6 +3,7 @@ package io.github.csihealth.testkit.internal.reconciler;
 import io.github.csihealth.model.Health;
 import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.HealthReport;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,8 @@ public interface HealthKind<C extends HealthCondition<C>> {
 
   /** Returns the condition with the name Unknown in place of that of an unrecognized status. */
   C withoutStatusText(C condition);
+
+  VolumeHealthStatusType severityOf(C condition);
 
   /** Returns the conditions of a status as a driver would report them, without times. */
   List<C> conditionsOf(Health<C> status);

@@ -77,7 +77,6 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
   private final List<HealthReport<C>> unknownReports;
   private final List<C> pool;
   private final int maxSize;
-  private final boolean hasPartlyUnknownReports;
   private final Supplier<List<Reconciliation<C>>> all = Suppliers.memoize(this::enumerate);
 
   /**
@@ -85,14 +84,10 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
    *
    * @param pool the conditions that a driver may report
    * @param perVolume how many conditions the driver may report at once
-   * @param hasPartlyUnknownReports whether to include reports that combine conditions with a failed
-   *     check
    */
-  public ReconcilerInputs(
-      HealthKind<C> kind, List<C> pool, int perVolume, boolean hasPartlyUnknownReports) {
+  public ReconcilerInputs(HealthKind<C> kind, List<C> pool, int perVolume) {
     this.kind = kind;
     this.pool = pool;
-    this.hasPartlyUnknownReports = hasPartlyUnknownReports;
     maxSize = Math.min(pool.size(), perVolume);
     C newUnknown = kind.unknown().with("NewThing", "");
     C unrecognized = kind.unrecognized();
@@ -157,6 +152,7 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
         call(unhealthy, kind.report(faults), age),
         call(unhealthy, kind.report(withNewMessages(faults)), age),
         call(unhealthy, kind.failedCheck(), age),
+        call(unhealthy, kind.withFailedCheck(pool.subList(1, 2)), age),
         call(kind.absent(), kind.report(List.of()), age),
         call(kind.absent(), kind.failedCheck(), age));
   }
@@ -254,9 +250,7 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
     var reports = new ArrayList<>(List.of(kind.report(conditions)));
     if (!conditions.isEmpty()) {
       reports.add(kind.report(plus(conditions, kind.unrecognized())));
-      if (hasPartlyUnknownReports) {
-        reports.add(kind.withFailedCheck(conditions));
-      }
+      reports.add(kind.withFailedCheck(conditions));
     }
     return reports;
   }

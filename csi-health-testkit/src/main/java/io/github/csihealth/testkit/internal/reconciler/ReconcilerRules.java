@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A report with an unrecognized status to ignore must have the same result as without it.
  *   <li>A wholly unknown report must keep the stored faults, and must not look healthy.
- *   <li>A partly unknown report adds its faults to the stored faults.
+ *   <li>A partly unknown report must keep the stored faults too. That it adds its own is optional.
  *   <li>A known report replaces the stored conditions.
  * </ul>
  *
@@ -148,7 +148,9 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
       return call.isFailedCheck() ? FAILED_RPCS_CLEAR_NOTHING : UNKNOWN_IS_NOT_HEALTHY;
     }
     if (call.isPartlyUnknown()) {
-      return PARTLY_FAILED_CHECKS_ONLY_ADD;
+      // What to do with more faults than the API server accepts is a choice of the SDK.
+      boolean exceedsLimit = reportedAndStoredFaults(call).size() > ReconcilerInputs.MAX_CONDITIONS;
+      return exceedsLimit ? PARTLY_FAILED_CHECKS_ONLY_ADD : FAILED_RPCS_CLEAR_NOTHING;
     }
     if (call.hasIgnoredCondition()) {
       return UNKNOWN_STATUSES_ARE_TOLERATED;
@@ -198,7 +200,8 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
   }
 
   private void checkKnownReport() {
-    checkConditions(kind.conditionsOf(stored), kind.conditionsOf(next), report.conditions());
+    checkConditions(
+        mainRuleOf(call), kind.conditionsOf(stored), kind.conditionsOf(next), report.conditions());
     if (report.isHealthy() && next.isHealthy()) {
       boolean mustStoreHealthy = functionStoresHealthy || isReportedHealthy(stored);
       boolean healthyMatchesVersion = isReportedHealthy(next) == mustStoreHealthy;
@@ -223,33 +226,60 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
   }
 
   private void checkPartlyUnknownReport() {
-    checkConditions(faults(stored), faults(next), mostSevereOfReportedAndStored());
+    checkNoStoredFaultIsLost();
+    List<C> mostSevere =
+        reportedAndStoredFaults(call).stream().limit(ReconcilerInputs.MAX_CONDITIONS).toList();
+    checkConditions(PARTLY_FAILED_CHECKS_ONLY_ADD, faults(stored), faults(next), mostSevere);
     require(
         PARTLY_FAILED_CHECKS_ONLY_ADD,
         next.conditions().size() <= ReconcilerInputs.MAX_CONDITIONS,
         "the API server accepts at most 16 conditions");
   }
 
-  /** Returns the reported conditions and the stored faults, up to the API server's limit. */
-  private List<C> mostSevereOfReportedAndStored() {
-    // The set sorts the most severe first, and keeps the first condition of each key. The report
-    // goes in first, so that its messages replace the stored messages.
-    var union = new TreeSet<>(report.conditions());
-    union.addAll(faults(stored));
-    return union.stream().limit(ReconcilerInputs.MAX_CONDITIONS).toList();
+  private void checkNoStoredFaultIsLost() {
+    var kept = new TreeSet<>(faults(next)); // The set compares only keys.
+    List<C> lost =
+        faults(stored).stream()
+            .filter(fault -> !kept.contains(fault) && !hasNoRoomFor(fault, kept))
+            .toList();
+    if (!lost.isEmpty()) {
+      broken.put(
+          FAILED_RPCS_CLEAR_NOTHING,
+          () ->
+              "the result has lost %s, which the failed check may have found. If report.isUnknown(), keep the stored faults, as report.addedTo does"
+                  .formatted(lost));
+    }
+  }
+
+  /** Whether the kept faults fill a status, and none of them is less severe than this fault. */
+  private boolean hasNoRoomFor(C fault, Set<C> kept) {
+    return kept.size() >= ReconcilerInputs.MAX_CONDITIONS
+        && kept.stream()
+            .noneMatch(each -> kind.severityOf(fault).isMoreSevereThan(kind.severityOf(each)));
+  }
+
+  /** Returns the reported conditions and the stored faults, the most severe first. */
+  private static <C extends HealthCondition<C>> Set<C> reportedAndStoredFaults(
+      Reconciliation<C> call) {
+    // The set keeps the first condition of each key. The report goes in first, so that its messages
+    // replace the stored messages.
+    var union = new TreeSet<>(call.report().conditions());
+    union.addAll(call.kind().conditionsOf(call.stored()));
+    union.removeIf(condition -> !condition.isKnown());
+    return union;
   }
 
   /**
    * Compares the conditions of the result with the expected conditions. If the function has only
    * put off new messages, it breaks just the optional rule about messages.
    */
-  private void checkConditions(List<C> before, List<C> after, List<C> expected) {
+  private void checkConditions(ContractRule rule, List<C> before, List<C> after, List<C> expected) {
     if (after.equals(expected)) {
       return;
     }
     boolean lacksOnlyMessages = after.equals(before) && sameKeys(before, expected);
     broken.put(
-        lacksOnlyMessages ? NEW_MESSAGES_ARE_STORED : mainRuleOf(call),
+        lacksOnlyMessages ? NEW_MESSAGES_ARE_STORED : rule,
         () -> describeDifference(after, expected));
   }
 

@@ -10,6 +10,7 @@ import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.model.VolumeMode;
 import java.time.Duration;
 import java.time.Instant;
@@ -123,6 +124,11 @@ public enum StorageKind implements HealthKind<StorageHealthCondition> {
         condition.accessMode(),
         condition.volumeMode(),
         condition.lastTransitionTime());
+  }
+
+  @Override
+  public VolumeHealthStatusType severityOf(StorageHealthCondition condition) {
+    return condition.status().severity();
   }
 
   @Override

@@ -78,6 +78,11 @@ public enum VolumeKind implements HealthKind<VolumeHealthCondition> {
   }
 
   @Override
+  public VolumeHealthStatusType severityOf(VolumeHealthCondition condition) {
+    return condition.status();
+  }
+
+  @Override
   public List<VolumeHealthCondition> conditionsOf(Health<VolumeHealthCondition> status) {
     return status.conditions();
   }
