@@ -74,15 +74,17 @@ final class Applicability {
   }
 
   /**
-   * Returns the rules that the outages of this rule's test depend on, whether they are enabled or
-   * not. Outages that do not suit the controller are ignored.
+   * Returns the required rules that the outages of this rule's test depend on, and that the user
+   * has disabled. Outages that do not suit the controller are ignored.
    */
-  Stream<ContractRule> rulesRequiredByOutages(ContractRule rule) {
-    return allHistories(rule)
-        .flatMap(history -> history.steps().stream())
-        .filter(this::stepSuitsController)
-        .flatMap(step -> step.briefFaults().stream())
-        .map(Kind::rule);
+  List<ContractRule> disabledRulesOfOutages(ContractRule rule) {
+    return disabledAmong(
+        allHistories(rule)
+            .flatMap(history -> history.steps().stream())
+            .filter(this::stepSuitsController)
+            .flatMap(step -> step.briefFaults().stream())
+            .map(Kind::rule)
+            .filter(dependency -> !dependency.isOptional()));
   }
 
   /** Skips the test before it runs, if its rule cannot apply to this controller. */
@@ -164,24 +166,29 @@ final class Applicability {
         && !kind.needsManyVolumes();
   }
 
-  /** Prints a warning if the test of {@code REPORTS_ARE_NOT_DELAYED} had no write to time. */
-  void warnIfNoWriteWasTimed(ContractRule rule) {
-    if (rule == ContractRule.REPORTS_ARE_NOT_DELAYED
-        && RULES_OF_TIMED_WRITES.stream().noneMatch(options::isEnabled)) {
-      warnOfDisabledRules(rule, RULES_OF_TIMED_WRITES.stream());
+  /** Returns the disabled rules that leave {@code REPORTS_ARE_NOT_DELAYED} no write to time. */
+  List<ContractRule> disabledRulesOfTimedWrites(ContractRule rule) {
+    if (rule != ContractRule.REPORTS_ARE_NOT_DELAYED
+        || RULES_OF_TIMED_WRITES.stream().anyMatch(options::isEnabled)) {
+      return List.of();
     }
+    return disabledAmong(RULES_OF_TIMED_WRITES.stream());
+  }
+
+  private List<ContractRule> disabledAmong(Stream<ContractRule> rules) {
+    return rules.filter(rule -> !options.isEnabled(rule)).distinct().sorted().toList();
   }
 
   /**
-   * Warns that a rule was not checked, if any of the rules that it depends on is disabled. Maven
-   * only counts skipped tests, and does not show why they were skipped.
+   * Warns that the test of a rule was cut short, if any of the violated rules is disabled. Maven
+   * only counts skipped tests, and does not show why they were skipped. The test does not fail,
+   * because the user tolerates those violations, and the steps before them were checked.
    */
-  void warnOfDisabledRules(ContractRule unchecked, Stream<ContractRule> dependencies) {
-    List<ContractRule> disabled =
-        dependencies.filter(rule -> !options.isEnabled(rule)).distinct().sorted().toList();
+  void warnOfDisabledRules(ContractRule unchecked, Stream<ContractRule> violated) {
+    List<ContractRule> disabled = disabledAmong(violated);
     if (!disabled.isEmpty()) {
       System.err.printf(
-          "WARNING: the enabled rule %s was not checked, because it depends on the disabled rules %s. To check it, enable those rules too.%n",
+          "WARNING: the enabled rule %s was checked only in part, because its test ran into violations of the disabled rules %s. To check the rest, fix those violations.%n",
           unchecked, disabled);
     }
   }

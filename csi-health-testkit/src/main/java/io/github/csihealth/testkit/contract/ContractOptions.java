@@ -100,10 +100,12 @@ public final class ContractOptions {
 
   /**
    * Disables the given rules, to tolerate known violations. A {@link ControllerContract} skips
-   * their tests, and any other test that runs into such a violation. It also leaves out the outages
-   * whose fault is the subject of a disabled rule. If an enabled rule is skipped for either reason,
-   * it prints a warning to {@link System#err}. A {@link ReconcilerContract} omits the tests of
-   * disabled rules.
+   * their tests, and leaves out the outages whose fault is the subject of a disabled rule. Any
+   * other test that runs into such a violation is skipped too, with a warning on {@link
+   * System#err}. The contracts for functions omit the tests of disabled rules.
+   *
+   * <p>A contract fails if it checks no rule at all. So does the test of an enabled rule that has
+   * nothing to check without the disabled ones, such as a rule about outages.
    */
   public ContractOptions disable(ContractRule... known) {
     List.of(known).forEach(rules::remove);
@@ -176,6 +178,21 @@ public final class ContractOptions {
 
   boolean isEnabled(ContractRule rule) {
     return rules.contains(rule);
+  }
+
+  /**
+   * Returns the enabled rules among those that apply to a contract.
+   *
+   * @throws AssertionError if there are none
+   */
+  List<ContractRule> enabledAmong(List<ContractRule> applicable) {
+    List<ContractRule> enabled = applicable.stream().filter(this::isEnabled).toList();
+    if (enabled.isEmpty()) {
+      throw new AssertionError(
+          "The contract checks nothing, because none of its rules is enabled. In configure, enable at least one of "
+              + applicable);
+    }
+    return enabled;
   }
 
   /** Returns the number of random histories that the user has set, or else the given default. */

@@ -62,6 +62,11 @@ final class Findings {
         .toList();
   }
 
+  /** Whether a test has failed, or an additional test will fail at the end. */
+  boolean failsATest() {
+    return blocker != null || !reported.isEmpty() || !unreportedRules().isEmpty();
+  }
+
   /** Records that a violation of this rule keeps the controller from working at all. */
   void recordBlocker(ContractRule rule) {
     blocker = rule;

@@ -71,8 +71,7 @@ public abstract class ReconcilerContract {
     configure(options);
     var inputs = FunctionContracts.volumeInputs(options);
     // Each test calls the function itself, so that coverage and mutation tools see what it checks.
-    return ReconcilerRules.ALL.stream()
-        .filter(options::isEnabled)
+    return options.enabledAmong(ReconcilerRules.ALL).stream()
         .map(rule ->
             DynamicTest.dynamicTest(
                 rule.name(), () -> new ReconcilerTrial(this::call, rule).run(inputs, options)));

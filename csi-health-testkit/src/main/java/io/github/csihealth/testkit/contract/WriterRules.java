@@ -57,7 +57,7 @@ final class WriterRules<C extends HealthCondition<C>> {
   WriterRules(WriterUnderTest<C> writer, Situation plain, ContractOptions options) {
     this.writer = writer;
     target = writer.target();
-    rules = rulesFor(target).stream().filter(options::isEnabled).toList();
+    rules = options.enabledAmong(rulesFor(target));
     storesHealthy = ReconcilerRules.probeStoresHealthy(target.kind(), asReconciler(writer, plain));
   }
 

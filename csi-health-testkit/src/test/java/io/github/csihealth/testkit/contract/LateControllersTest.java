@@ -113,7 +113,9 @@ class LateControllersTest {
     options.disable(REPORTS_ARE_STORED, RECOVERY_CLEARS_CONDITIONS);
     openWritingEvery(Duration.ofMinutes(10), Meanwhile.POLLS);
 
-    contract.assertPasses(REPORTS_ARE_NOT_DELAYED);
+    // A late write that counted would fail the test earlier, as a violation.
+    assertThatThrownBy(() -> contract.check(REPORTS_ARE_NOT_DELAYED))
+        .hasMessageStartingWith("REPORTS_ARE_NOT_DELAYED checks nothing");
   }
 
   @Test
