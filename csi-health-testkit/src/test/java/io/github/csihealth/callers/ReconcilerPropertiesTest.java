@@ -20,6 +20,7 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.reconcile.HealthReconciler;
+import io.github.csihealth.testkit.arbitraries.HealthArbitraries;
 import io.github.csihealth.testkit.arbitraries.HealthArbitraries.StorageUpdate;
 import io.github.csihealth.testkit.arbitraries.HealthArbitraries.VolumeUpdate;
 import io.github.csihealth.testkit.arbitraries.WithFailedChecks;
@@ -38,7 +39,7 @@ import net.jqwik.api.Provide;
 /**
  * The rules of {@link HealthReconciler} as properties. The mutation tests run this class alone, to
  * measure the testkit's generators, so all health comes from those, with jqwik's default number of
- * tries.
+ * tries. The stored statuses are those of v1.38, which include those of v1.37.
  */
 @PropertyDefaults(tries = 1000)
 class ReconcilerPropertiesTest {
@@ -48,13 +49,24 @@ class ReconcilerPropertiesTest {
   private static final int MAX_SKEW_SECONDS = 300;
 
   @Provide
+  Arbitrary<VolumeUpdate> volumeUpdatesOfV138() {
+    return HealthArbitraries.volumeUpdates(HealthArbitraries.volumeStatuses(V1_38));
+  }
+
+  @Provide
+  Arbitrary<StorageUpdate> storageUpdatesOfV138() {
+    return HealthArbitraries.storageUpdates(HealthArbitraries.storageStatuses(V1_38));
+  }
+
+  @Provide
   Arbitrary<Integer> secondsSinceTheStoredTime() {
     return Arbitraries.of(600, 1, 0, -1, -MAX_SKEW_SECONDS, -MAX_SKEW_SECONDS - 1);
   }
 
   @Property
   void aVolumeGetsTheConditionsThatAreKnown(
-      @ForAll @WithFailedChecks VolumeUpdate update, @ForAll KubernetesVersion version) {
+      @ForAll("volumeUpdatesOfV138") @WithFailedChecks VolumeUpdate update,
+      @ForAll KubernetesVersion version) {
     VolumeHealthStatus next =
         HealthReconciler.reconcile(update.stored(), update.report(), NOW, version);
 
@@ -65,7 +77,7 @@ class ReconcilerPropertiesTest {
 
   @Property
   void theTimeOfAVolumeMovesOnlyInATransition(
-      @ForAll @WithFailedChecks VolumeUpdate update,
+      @ForAll("volumeUpdatesOfV138") @WithFailedChecks VolumeUpdate update,
       @ForAll KubernetesVersion version,
       @ForAll("secondsSinceTheStoredTime") int age) {
     Instant storedTime = update.stored().lastTransitionTime();
@@ -88,7 +100,8 @@ class ReconcilerPropertiesTest {
 
   @Property
   void aBackendGetsTheConditionsThatAreKnown(
-      @ForAll @WithFailedChecks StorageUpdate update, @ForAll KubernetesVersion version) {
+      @ForAll("storageUpdatesOfV138") @WithFailedChecks StorageUpdate update,
+      @ForAll KubernetesVersion version) {
     StorageHealthStatus next =
         HealthReconciler.reconcile(update.stored(), update.report(), NOW, version);
 
@@ -99,7 +112,8 @@ class ReconcilerPropertiesTest {
 
   @Property
   void eachConditionOfABackendKeepsItsTime(
-      @ForAll @WithFailedChecks StorageUpdate update, @ForAll KubernetesVersion version) {
+      @ForAll("storageUpdatesOfV138") @WithFailedChecks StorageUpdate update,
+      @ForAll KubernetesVersion version) {
     StorageHealthStatus stored = update.stored();
 
     StorageHealthStatus next = HealthReconciler.reconcile(stored, update.report(), NOW, version);
@@ -131,7 +145,9 @@ class ReconcilerPropertiesTest {
   }
 
   @Property
-  void theDefaultVersionIs137(@ForAll VolumeUpdate volume, @ForAll StorageUpdate backend) {
+  void theDefaultVersionIs137(
+      @ForAll("volumeUpdatesOfV138") VolumeUpdate volume,
+      @ForAll("storageUpdatesOfV138") StorageUpdate backend) {
     assertThat(HealthReconciler.reconcile(volume.stored(), volume.report(), NOW))
         .isEqualTo(HealthReconciler.reconcile(volume.stored(), volume.report(), NOW, V1_37));
     assertThat(HealthReconciler.reconcile(backend.stored(), backend.report(), NOW))

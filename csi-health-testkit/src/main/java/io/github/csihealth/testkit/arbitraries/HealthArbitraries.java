@@ -60,8 +60,9 @@ import net.jqwik.api.Tuple;
  *
  * <p>To customize a generator, call the methods of this class from a jqwik {@code @Provide} method,
  * and name that method in {@code @ForAll("name")}. For example, {@code
- * volumeUpdates(volumeStatuses(KubernetesVersion.V1_37))} limits the stored statuses to Kubernetes
- * v1.37; the default is v1.38.
+ * volumeUpdates(volumeStatuses(KubernetesVersion.V1_38))} generates the stored statuses of
+ * Kubernetes v1.38, which include {@code Healthy} and {@code Unknown}. The default is v1.37, as for
+ * the engine and the fakes.
  *
  * <h2>Valid and invalid values</h2>
  *
@@ -133,8 +134,8 @@ public final class HealthArbitraries {
    *   <li>The report is equal or reordered, adds or removes a condition, or has 17 conditions. A
    *       report sorts its conditions and keeps 16, so test order and size with {@link #reported}.
    *   <li>A fault is followed by a healthy report, or by an unknown one.
-   *   <li>The stored status is absent, {@code Healthy} or {@code Unknown}, has 16 conditions, or
-   *       lacks a time.
+   *   <li>The stored status is absent, has 16 conditions, or lacks a time. With the statuses of
+   *       v1.38, it is also {@code Healthy} or {@code Unknown}.
    * </ul>
    *
    * <p>The driver may report an unrecognized condition beside known ones. {@link #report} ignores
@@ -262,14 +263,16 @@ public final class HealthArbitraries {
   }
 
   /**
-   * Generates volume statuses that Kubernetes v1.38 accepts, including explicitly healthy and
-   * unknown ones.
+   * Generates volume statuses that Kubernetes v1.37 accepts, which have only adverse conditions.
    */
   public static Arbitrary<VolumeHealthStatus> volumeStatuses() {
-    return volumeStatuses(KubernetesVersion.V1_38);
+    return volumeStatuses(KubernetesVersion.V1_37);
   }
 
-  /** Generates volume statuses that the given Kubernetes version accepts. */
+  /**
+   * Generates volume statuses that the given Kubernetes version accepts. From v1.38 on, they
+   * include explicitly healthy and unknown ones.
+   */
   public static Arbitrary<VolumeHealthStatus> volumeStatuses(KubernetesVersion version) {
     return StatusArbitraries.volume(
         StatusArbitraries.accepted(VOLUME, version), version, StatusArbitraries.defaultTimes());
@@ -365,14 +368,16 @@ public final class HealthArbitraries {
   }
 
   /**
-   * Generates storage statuses that Kubernetes v1.38 accepts, including explicitly healthy and
-   * unknown ones.
+   * Generates storage statuses that Kubernetes v1.37 accepts, which have only adverse conditions.
    */
   public static Arbitrary<StorageHealthStatus> storageStatuses() {
-    return storageStatuses(KubernetesVersion.V1_38);
+    return storageStatuses(KubernetesVersion.V1_37);
   }
 
-  /** Generates storage statuses that the given Kubernetes version accepts. */
+  /**
+   * Generates storage statuses that the given Kubernetes version accepts. From v1.38 on, they
+   * include explicitly healthy and unknown ones.
+   */
   public static Arbitrary<StorageHealthStatus> storageStatuses(KubernetesVersion version) {
     return StatusArbitraries.storage(
         StatusArbitraries.accepted(STORAGE, version), version, StatusArbitraries.defaultTimes());

@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.arbitraries;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_38;
 import static io.github.csihealth.testkit.arbitraries.Distributions.requirePercent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,8 +31,10 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
 import net.jqwik.api.statistics.StatisticsReport;
 
 /**
@@ -42,8 +45,18 @@ import net.jqwik.api.statistics.StatisticsReport;
 class DistributionTest {
   private static final String FAILED_CHECK_REASON = "HealthUnknown";
 
+  @Provide
+  Arbitrary<VolumeUpdate> volumeUpdatesOfV138() {
+    return HealthArbitraries.volumeUpdates(HealthArbitraries.volumeStatuses(V1_38));
+  }
+
+  @Provide
+  Arbitrary<StorageUpdate> storageUpdatesOfV138() {
+    return HealthArbitraries.storageUpdates(HealthArbitraries.storageStatuses(V1_38));
+  }
+
   @Property(tries = 3000, seed = "1")
-  void volumeUpdatesCoverEachKindOfChange(@ForAll VolumeUpdate update) {
+  void volumeUpdatesCoverEachKindOfChange(@ForAll("volumeUpdatesOfV138") VolumeUpdate update) {
     VolumeHealthStatus stored = update.stored();
     coverStatus(stored);
     requirePercent(10, "no time", !stored.isHealthy() && stored.lastTransitionTime() == null);
@@ -56,7 +69,7 @@ class DistributionTest {
   }
 
   @Property(tries = 3000, seed = "1")
-  void storageUpdatesCoverEachKindOfChange(@ForAll StorageUpdate update) {
+  void storageUpdatesCoverEachKindOfChange(@ForAll("storageUpdatesOfV138") StorageUpdate update) {
     // A report has no times, so compare it with the stored conditions without theirs.
     var stored =
         new StorageHealthStatus(

@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.arbitraries;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
+import static io.github.csihealth.model.KubernetesVersion.V1_38;
 import static io.github.csihealth.testkit.arbitraries.Distributions.samples;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.claims;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.csiNodeJson;
@@ -113,7 +114,7 @@ class RealisticObjectsTest {
 
   @Example
   void theDefaultTimesStayInTheirDocumentedDay() {
-    assertThat(samples(volumeStatuses(), SAMPLES))
+    assertThat(samples(volumeStatuses(V1_38), SAMPLES))
         .extracting(VolumeHealthStatus::lastTransitionTime)
         .filteredOn(Objects::nonNull)
         .allSatisfy(
@@ -164,7 +165,7 @@ class RealisticObjectsTest {
 
   @Provide
   Arbitrary<Pod> anyPhase() {
-    return HealthArbitraries.podsInAnyPhase(volumeStatuses());
+    return HealthArbitraries.podsInAnyPhase(volumeStatuses(V1_38));
   }
 
   @Property(tries = 200, seed = "1")

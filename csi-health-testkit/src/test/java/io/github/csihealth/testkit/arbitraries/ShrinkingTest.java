@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.arbitraries;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_38;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.Health;
@@ -9,10 +10,12 @@ import io.github.csihealth.testkit.arbitraries.HealthArbitraries.StorageUpdate;
 import io.github.csihealth.testkit.arbitraries.HealthArbitraries.VolumeUpdate;
 import java.util.List;
 import net.jqwik.api.AfterFailureMode;
+import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
+import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.PerProperty;
 import net.jqwik.api.lifecycle.PropertyExecutionResult;
 
@@ -43,27 +46,38 @@ class ShrinkingTest {
     }
   }
 
+  @Provide
+  Arbitrary<VolumeUpdate> volumeUpdatesOfV138() {
+    return HealthArbitraries.volumeUpdates(HealthArbitraries.volumeStatuses(V1_38));
+  }
+
+  @Provide
+  Arbitrary<StorageUpdate> storageUpdatesOfV138() {
+    return HealthArbitraries.storageUpdates(HealthArbitraries.storageStatuses(V1_38));
+  }
+
   @Property
   @PerProperty(FailsWithASmallSample.class)
-  boolean noReasonChangesInCaseAlone(@ForAll VolumeUpdate update) {
+  boolean noReasonChangesInCaseAlone(@ForAll("volumeUpdatesOfV138") VolumeUpdate update) {
     return !changesOnlyTheCase(update.stored(), update.report());
   }
 
   @Property
   @PerProperty(FailsWithASmallSample.class)
-  boolean noStorageReasonChangesInCaseAlone(@ForAll StorageUpdate update) {
+  boolean noStorageReasonChangesInCaseAlone(@ForAll("storageUpdatesOfV138") StorageUpdate update) {
     return !changesOnlyTheCase(update.stored(), update.report());
   }
 
   @Property
   @PerProperty(FailsWithASmallSample.class)
-  boolean noMessageChanges(@ForAll StorageUpdate update) {
+  boolean noMessageChanges(@ForAll("storageUpdatesOfV138") StorageUpdate update) {
     return update.stored().diff(update.report()).changed().isEmpty();
   }
 
   @Property
   @PerProperty(FailsWithASmallSample.class)
-  boolean aPartlyUnknownReportHasAllStoredFaults(@ForAll @WithFailedChecks VolumeUpdate update) {
+  boolean aPartlyUnknownReportHasAllStoredFaults(
+      @ForAll("volumeUpdatesOfV138") @WithFailedChecks VolumeUpdate update) {
     return !update.hasFailedCheck()
         || update.report().conditions().isEmpty()
         || update.report().diff(update.stored()).added().isEmpty();
@@ -74,7 +88,7 @@ class ShrinkingTest {
     for (int seed = 1; seed <= 10; seed++) {
       var shrunk =
           Counterexamples.find(
-              HealthArbitraries.volumeStatuses(),
+              HealthArbitraries.volumeStatuses(V1_38),
               /* tries= */ 1000,
               seed,
               status -> status.conditions().size() < 4);

@@ -101,7 +101,7 @@ class ValidityTest {
       server.boundClaim("shop", "data", "disk.example.com", "vol-1");
       // By design, an update may also report unknown statuses, and too many conditions.
       var editedLists =
-          volumeUpdates(volumeStatuses())
+          volumeUpdates(volumeStatuses(KubernetesVersion.V1_38))
               .map(update ->
                   update.reported().stream()
                       .filter(c -> c.isKnown())
@@ -140,8 +140,8 @@ class ValidityTest {
 
   @Property
   void eachLayoutOfJsonHasTheSameHealth(
-      @ForAll VolumeHealthStatus volume,
-      @ForAll StorageHealthStatus storage,
+      @ForAll("volumeStatusesOfV138") VolumeHealthStatus volume,
+      @ForAll("storageStatusesOfV138") StorageHealthStatus storage,
       @ForAll("layouts") JsonLayout layout,
       @ForAll("podLayouts") PodLayout spec) {
     Claim claim = Claim.parse(Manifests.claim(/* number= */ 0, volume, layout));
@@ -154,6 +154,16 @@ class ValidityTest {
     assertThat(pod.volumeHealthOf(spec.names().get(0))).isEqualTo(volume);
     assertThat(node.storageHealthOf("disk.example.com")).isEqualTo(storage);
     assertThat(List.of(claim.problems(), pod.problems(), node.problems())).allMatch(List::isEmpty);
+  }
+
+  @Provide
+  Arbitrary<VolumeHealthStatus> volumeStatusesOfV138() {
+    return volumeStatuses(KubernetesVersion.V1_38);
+  }
+
+  @Provide
+  Arbitrary<StorageHealthStatus> storageStatusesOfV138() {
+    return storageStatuses(KubernetesVersion.V1_38);
   }
 
   @Provide

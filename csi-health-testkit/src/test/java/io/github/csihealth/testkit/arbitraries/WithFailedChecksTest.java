@@ -47,7 +47,7 @@ class WithFailedChecksTest {
 
   @Property(tries = 200, seed = "1")
   void theAnnotationAppliesToProvidedValuesAndToElements(
-      @ForAll("updatesOfV137") @WithFailedChecks VolumeUpdate update,
+      @ForAll("updatesOfV138") @WithFailedChecks VolumeUpdate update,
       @ForAll @Size(1) List<@WithFailedChecks VolumeHealthReport> reports) {
     requirePercent(20, "provided", update.hasFailedCheck());
     requirePercent(15, "element", isPartlyUnknown(reports.get(0)));
@@ -56,9 +56,9 @@ class WithFailedChecksTest {
   }
 
   @Provide
-  Arbitrary<VolumeUpdate> updatesOfV137() {
+  Arbitrary<VolumeUpdate> updatesOfV138() {
     return HealthArbitraries.volumeUpdates(
-        HealthArbitraries.volumeStatuses(KubernetesVersion.V1_37));
+        HealthArbitraries.volumeStatuses(KubernetesVersion.V1_38));
   }
 
   @Property(tries = 1)
