@@ -24,16 +24,9 @@ import net.jqwik.api.Tuple;
  * @param variant selects the new value of a field or message
  * @param other the condition to add, or the source of a new message
  * @param unknown the conditions of a wholly unknown report
- * @param unrecognized a condition of a newer driver, which a report ignores beside a fault
  */
 record ConditionEdit<C extends HealthCondition<C>>(
-    Kind kind,
-    ConditionField<C> field,
-    int position,
-    Variant variant,
-    C other,
-    List<C> unknown,
-    C unrecognized) {
+    Kind kind, ConditionField<C> field, int position, Variant variant, C other, List<C> unknown) {
 
   /**
    * Selects a new value. The two components are unrelated: an edit of a field depends only on
@@ -59,7 +52,7 @@ record ConditionEdit<C extends HealthCondition<C>>(
     REORDER(3),
     UNKNOWN(4),
     ADD(5),
-    ADD_UNKNOWN(2),
+    ADD_UNKNOWN(3),
     ADD_AND_MESSAGE(3),
     REPLACE_ALL(1),
     ADD_BEYOND_THE_LIMIT(1);
@@ -85,15 +78,7 @@ record ConditionEdit<C extends HealthCondition<C>>(
             variants(),
             conditions.valid(),
             conditions.unknownLists())
-        .as((kind, field, position, variant, other, unknown) ->
-            new ConditionEdit<>(
-                kind,
-                field,
-                position,
-                variant,
-                other,
-                unknown,
-                conditions.unrecognizedFrom(unknown)))
+        .as(ConditionEdit<C>::new)
         .withoutEdgeCases();
   }
 
@@ -137,7 +122,7 @@ record ConditionEdit<C extends HealthCondition<C>>(
       case END_OF_REASON -> edit(next, index, ConditionEdit::withOtherEndOfReason);
       case REORDER -> Collections.swap(next, index, (index + 1) % next.size());
       case ADD -> addOther(next);
-      case ADD_UNKNOWN -> next.add(index, unrecognized.with("Unplugged", ""));
+      case ADD_UNKNOWN -> next.add(index, unknown.getFirst().with("Unplugged", ""));
       case ADD_AND_MESSAGE -> {
         edit(next, index, this::withOtherMessage);
         addOther(next);

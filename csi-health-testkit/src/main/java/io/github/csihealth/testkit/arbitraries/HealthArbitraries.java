@@ -7,6 +7,7 @@ import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
+import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
@@ -18,6 +19,7 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Function;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -31,7 +33,7 @@ import net.jqwik.api.Tuple;
  * <pre>{@code
  * @Property
  * void repeatingAReportChangesNothing(
- *     @ForAll VolumeHealthStatus stored, @ForAll @WithFailedChecks VolumeHealthReport report) {
+ *     @ForAll VolumeHealthStatus stored, @ForAll VolumeHealthReport report) {
  *   Instant now = Instant.parse("2026-01-01T00:00:00Z");
  *   // Call your own reconciler here.
  *   VolumeHealthStatus once = HealthReconciler.reconcile(stored, report, now);
@@ -80,9 +82,8 @@ import net.jqwik.api.Tuple;
  * <h2>Partly unknown reports</h2>
  *
  * <p>A report is partly unknown if one of several checks has failed. Such reports come from a
- * poller or from {@link VolumeHealthReport#combine}. If your code can get them, annotate the report
- * or update parameter with {@link WithFailedChecks}, because it gets none by default. {@link
- * #volumeReportSeries} includes them without any annotation.
+ * poller or from {@link VolumeHealthReport#combine}. About one in twelve reports and updates is
+ * partly unknown. To get more of them, annotate the parameter with {@link WithFailedChecks}.
  *
  * <h2>Texts, sizes and times</h2>
  *
@@ -121,30 +122,34 @@ public final class HealthArbitraries {
   private static final Arbitrary<ConditionEdit<StorageHealthCondition>> STORAGE_EDITS =
       ConditionEdit.any(STORAGE);
 
+  /** Whether an update has a failed check. It shrinks toward false. */
+  private static final Arbitrary<Boolean> FAILED_CHECKS =
+      Arbitraries.frequency(Tuple.of(9, false), Tuple.of(1, true));
+
   /**
    * The input of one reconciliation: stored volume health, and the conditions that the driver
    * reports next. As a {@code @ForAll} parameter, the report is usually equal or close to the
    * stored status. With {@link Invalid}, the reported conditions are invalid and unrelated to it.
    *
-   * <p>In jqwik's default run of 1,000 updates without {@link WithFailedChecks}, each of these
-   * occurs at least about 20 times:
+   * <p>In jqwik's default run of 1,000 updates, each of these occurs at least about 20 times:
    *
    * <ul>
    *   <li>One field of one condition changes, or a reason changes only in case.
    *   <li>The report is equal or reordered, adds or removes a condition, or has 17 conditions. A
    *       report sorts its conditions and keeps 16, so test order and size with {@link #reported}.
-   *   <li>A fault is followed by a healthy report, or by an unknown one.
+   *   <li>A fault is followed by a healthy, an unknown or a partly unknown report.
    *   <li>The stored status is absent, has 16 conditions, or lacks a time. With the statuses of
    *       v1.38, it is also {@code Healthy} or {@code Unknown}.
    * </ul>
    *
    * <p>The driver may report an unrecognized condition beside known ones. {@link #report} ignores
-   * that condition, so it does not make the report partly unknown.
+   * that condition. A plain {@code Unknown} condition stands for a failed check instead, so the
+   * report can be partly unknown even without {@code hasFailedCheck}.
    *
    * @param stored the status that Kubernetes currently stores
    * @param reported the reported conditions, in the driver's order. There may be more than 16
    * @param hasFailedCheck whether a further check has failed, so that the report is unknown, at
-   *     least in part. It is generated only for {@link WithFailedChecks}
+   *     least in part
    */
   public record VolumeUpdate(
       VolumeHealthStatus stored, List<VolumeHealthCondition> reported, boolean hasFailedCheck) {
@@ -169,7 +174,7 @@ public final class HealthArbitraries {
    * @param stored the status that Kubernetes currently stores
    * @param reported the reported conditions, in the driver's order. There may be more than 16
    * @param hasFailedCheck whether a further check has failed, so that the report is unknown, at
-   *     least in part. It is generated only for {@link WithFailedChecks}
+   *     least in part
    */
   public record StorageUpdate(
       StorageHealthStatus stored, List<StorageHealthCondition> reported, boolean hasFailedCheck) {
@@ -216,13 +221,27 @@ public final class HealthArbitraries {
   }
 
   /**
-   * Generates healthy, unhealthy and unknown volume reports. The conditions of the unhealthy ones
-   * are valid.
+   * Generates healthy, unhealthy, unknown and partly unknown volume reports. Their adverse
+   * conditions are valid.
    */
   public static Arbitrary<VolumeHealthReport> volumeReports() {
+    return reports(VOLUME, VolumeHealthReport::of, VolumeHealthReport::combine);
+  }
+
+  private static <C extends HealthCondition<C>, R> Arbitrary<R> reports(
+      ConditionArbitraries<C> conditions,
+      Function<List<C>, R> ofOneCheck,
+      Function<List<R>, R> combine) {
+    Arbitrary<R> unknown = conditions.unknownLists().map(ofOneCheck);
+    Arbitrary<R> unhealthy = conditions.lists().filter(list -> !list.isEmpty()).map(ofOneCheck);
+    Arbitrary<R> partlyUnknown =
+        Combinators.combine(unhealthy, unknown)
+            .as((found, failed) -> combine.apply(List.of(found, failed)))
+            .withoutEdgeCases();
     return Arbitraries.frequencyOf(
-        Tuple.of(9, VOLUME.lists().map(VolumeHealthReport::of)),
-        Tuple.of(1, VOLUME.unknownLists().map(VolumeHealthReport::of)));
+        Tuple.of(8, conditions.lists().map(ofOneCheck)),
+        Tuple.of(1, unknown),
+        Tuple.of(1, partlyUnknown));
   }
 
   /**
@@ -307,18 +326,19 @@ public final class HealthArbitraries {
    *   <li>the recognized stored conditions, unchanged or reordered
    *   <li>those conditions with one field of one condition changed, or only the case or the end of
    *       a reason
-   *   <li>those conditions with one removed, or one added, which may be unrecognized or come with a
-   *       new message of another
+   *   <li>those conditions with one removed, or one added, which may be unknown or come with a new
+   *       message of another
    *   <li>those conditions and further ones, 17 in all
    *   <li>no conditions, or a single unrelated one
    *   <li>only unknown conditions: those of a failed check, of a newer driver, or the stored ones
    * </ul>
+   *
+   * <p>In one in ten updates, a further check has failed.
    */
   public static Arbitrary<VolumeUpdate> volumeUpdates(Arbitrary<VolumeHealthStatus> statuses) {
-    return Combinators.combine(statuses, VOLUME_EDITS)
-        .as((stored, edit) ->
-            new VolumeUpdate(
-                stored, edit.nextReport(stored.conditions()), /* hasFailedCheck= */ false));
+    return Combinators.combine(statuses, VOLUME_EDITS, FAILED_CHECKS)
+        .as((stored, edit, hasFailedCheck) ->
+            new VolumeUpdate(stored, edit.nextReport(stored.conditions()), hasFailedCheck));
   }
 
   /** Generates adverse storage conditions that every API server accepts. */
@@ -350,13 +370,11 @@ public final class HealthArbitraries {
   }
 
   /**
-   * Generates healthy, unhealthy and unknown storage reports. The conditions of the unhealthy ones
-   * are valid.
+   * Generates healthy, unhealthy, unknown and partly unknown storage reports. Their adverse
+   * conditions are valid.
    */
   public static Arbitrary<StorageHealthReport> storageReports() {
-    return Arbitraries.frequencyOf(
-        Tuple.of(9, STORAGE.lists().map(StorageHealthReport::of)),
-        Tuple.of(1, STORAGE.unknownLists().map(StorageHealthReport::of)));
+    return reports(STORAGE, StorageHealthReport::of, StorageHealthReport::combine);
   }
 
   /**
@@ -410,10 +428,9 @@ public final class HealthArbitraries {
    * both modes. The reported conditions have no transition times.
    */
   public static Arbitrary<StorageUpdate> storageUpdates(Arbitrary<StorageHealthStatus> statuses) {
-    return Combinators.combine(statuses, STORAGE_EDITS)
-        .as((stored, edit) ->
-            new StorageUpdate(
-                stored, edit.nextReport(withoutTimes(stored)), /* hasFailedCheck= */ false));
+    return Combinators.combine(statuses, STORAGE_EDITS, FAILED_CHECKS)
+        .as((stored, edit, hasFailedCheck) ->
+            new StorageUpdate(stored, edit.nextReport(withoutTimes(stored)), hasFailedCheck));
   }
 
   /**

@@ -7,10 +7,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Makes jqwik also generate partly unknown reports for a {@code @ForAll} parameter, as in
- * {@code @ForAll @WithFailedChecks VolumeUpdate update}. One in three reports is then {@linkplain
- * io.github.csihealth.model.VolumeHealthReport#combine combined} with a failed check, so it must
- * clear no stored fault.
+ * Makes jqwik generate more partly unknown reports for a {@code @ForAll} parameter, as in
+ * {@code @ForAll @WithFailedChecks VolumeUpdate update}. Beyond those that it generates by default,
+ * one in three reports is then {@linkplain io.github.csihealth.model.VolumeHealthReport#combine
+ * combined} with a failed check, so it must clear no stored fault.
  *
  * <p>It applies to the volume and storage reports and updates of {@link HealthArbitraries}, also if
  * they come from your own {@code @Provide} method. With any other type, the property fails with an

@@ -7,7 +7,7 @@
  *   <li>To write a property, declare a {@code @ForAll} parameter of a type that {@link
  *       HealthArbitraries} lists. That class has an example, and the methods for custom generators.
  *   <li>To test how your code handles bad input, add {@link Invalid} to the parameter.
- *   <li>To also get partly unknown reports, add {@link WithFailedChecks}.
+ *   <li>To get more partly unknown reports, add {@link WithFailedChecks}.
  * </ul>
  *
  * <h2>Values</h2>

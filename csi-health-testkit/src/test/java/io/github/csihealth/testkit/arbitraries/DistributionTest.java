@@ -152,9 +152,13 @@ class DistributionTest {
     requirePercent(3, "recovered", hasFault && report.isHealthy());
     // An unknown report comes from a failed check, or from a newer driver's unknown statuses.
     boolean isFailedCheck =
-        hasFault && report.isUnknown() && sentByDriver.get(0).reason().equals(FAILED_CHECK_REASON);
+        hasFault
+            && sentByDriver.stream()
+                .anyMatch(c -> c.reason().equals(FAILED_CHECK_REASON) && !c.isKnown());
     requirePercent(1, "failed check", isFailedCheck);
-    requirePercent(3, "wholly unknown", hasFault && report.isUnknown());
+    requirePercent(3, "wholly unknown", hasFault && report.state() == HealthState.UNKNOWN);
+    requirePercent(
+        3, "partly unknown", hasFault && report.isUnknown() && !report.conditions().isEmpty());
     requirePercent(
         2,
         "unknown beside known",

@@ -3,6 +3,8 @@ package io.github.csihealth.testkit.arbitraries;
 import static io.github.csihealth.testkit.arbitraries.Distributions.requirePercent;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.model.Health;
+import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.HealthReport;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthReport;
@@ -33,16 +35,30 @@ class WithFailedChecksTest {
     requirePercent(20, "storage report", isPartlyUnknown(storageReport));
   }
 
-  @Property(tries = 500)
-  void noReportIsPartlyUnknownWithoutTheAnnotation(
+  @Property(tries = 1000, seed = "1")
+  void someReportsArePartlyUnknownWithoutTheAnnotation(
       @ForAll VolumeUpdate volume,
       @ForAll StorageUpdate storage,
       @ForAll VolumeHealthReport volumeReport,
       @ForAll StorageHealthReport storageReport) {
-    assertThat(
-            List.<HealthReport<?>>of(
-                volume.report(), storage.report(), volumeReport, storageReport))
-        .noneMatch(WithFailedChecksTest::isPartlyUnknown);
+    requireFewPartlyUnknown("volume update", volume.report());
+    requireFewPartlyUnknown("storage update", storage.report());
+    requireFewPartlyUnknown("volume report", volumeReport);
+    requireFewPartlyUnknown("storage report", storageReport);
+    requirePercent(1, "volume update lacks a fault", lacksAFault(volume.stored(), volume.report()));
+    requirePercent(
+        1, "storage update lacks a fault", lacksAFault(storage.stored(), storage.report()));
+  }
+
+  private static void requireFewPartlyUnknown(String label, HealthReport<?> report) {
+    requirePercent(5, label, isPartlyUnknown(report));
+    requirePercent(85, "other " + label, !isPartlyUnknown(report));
+  }
+
+  /** Whether the report is partly unknown, and would clear a fault if it replaced the status. */
+  private static <C extends HealthCondition<C>> boolean lacksAFault(
+      Health<C> stored, HealthReport<C> report) {
+    return isPartlyUnknown(report) && !report.diff(stored).added().isEmpty();
   }
 
   @Property(tries = 200, seed = "1")
