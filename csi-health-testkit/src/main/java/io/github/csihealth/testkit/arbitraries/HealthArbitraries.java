@@ -106,8 +106,8 @@ import net.jqwik.api.Tuple;
  * PersistentVolumeClaim (PVC) and PersistentVolume, use {@code TestCluster.Volume}.
  *
  * <p>Names vary, so read them from the generated object. The JSON also varies as it does between
- * writers, for example in the order of conditions. A {@code Pod} parameter gets the running pods
- * that {@link #pods} describes. For the other phases, use {@link #podsInAnyPhase}.
+ * writers, for example in the order of conditions. A {@code Pod} parameter gets {@link
+ * #podsInAnyPhase}. For running pods only, use {@link #pods}.
  */
 public final class HealthArbitraries {
 
@@ -476,19 +476,18 @@ public final class HealthArbitraries {
    * container, or used by no container.
    */
   public static Arbitrary<Pod> pods(Arbitrary<VolumeHealthStatus> statuses) {
-    return podJson(statuses, KubernetesVersion.V1_38).map(Pod::parse);
+    return podJson(statuses, KubernetesVersion.V1_38, PodLayout.running()).map(Pod::parse);
   }
 
   /**
-   * Generates the JSON of running pods with one to three volumes, for an API server or a Kubernetes
-   * client.
+   * Generates the JSON of {@link #podsInAnyPhase}, for an API server or a Kubernetes client.
    *
    * @param statuses generates the health of each volume
    * @param version the Kubernetes version whose status format to use
    */
   public static Arbitrary<String> podJson(
       Arbitrary<VolumeHealthStatus> statuses, KubernetesVersion version) {
-    return podJson(statuses, version, PodLayout.running());
+    return podJson(statuses, version, PodLayout.any());
   }
 
   private static Arbitrary<String> podJson(
@@ -510,18 +509,7 @@ public final class HealthArbitraries {
    * pod has a finalizer, so an API server keeps it.
    */
   public static Arbitrary<Pod> podsInAnyPhase(Arbitrary<VolumeHealthStatus> statuses) {
-    return podJsonInAnyPhase(statuses, KubernetesVersion.V1_38).map(Pod::parse);
-  }
-
-  /**
-   * Generates the JSON of {@link #podsInAnyPhase}, for an API server or a Kubernetes client.
-   *
-   * @param statuses generates the health of each volume
-   * @param version the Kubernetes version whose status format to use
-   */
-  public static Arbitrary<String> podJsonInAnyPhase(
-      Arbitrary<VolumeHealthStatus> statuses, KubernetesVersion version) {
-    return podJson(statuses, version, PodLayout.any());
+    return podJson(statuses, KubernetesVersion.V1_38).map(Pod::parse);
   }
 
   /**

@@ -19,7 +19,7 @@ import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.invalidV
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.nodeGetResponses;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.nodeStorageResponses;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.persistentVolumes;
-import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.pods;
+import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.podsInAnyPhase;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.storageConditions;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.storageReports;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.storageStatuses;
@@ -101,7 +101,8 @@ public final class HealthProvider implements ArbitraryProvider {
               PersistentVolume.class,
               persistentVolumes(),
               VolumeArbitraries.invalid().map(PersistentVolume::parse)),
-          entry(Pod.class, pods(volumeStatuses()), pods(invalidVolumeStatuses())),
+          entry(
+              Pod.class, podsInAnyPhase(volumeStatuses()), podsInAnyPhase(invalidVolumeStatuses())),
           entry(CsiNode.class, csiNodes(storageStatuses()), csiNodes(invalidStorageStatuses())),
           entry(
               ControllerGetVolumeHealthResponse.class,

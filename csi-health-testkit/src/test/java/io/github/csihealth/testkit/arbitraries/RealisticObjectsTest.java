@@ -65,7 +65,7 @@ class RealisticObjectsTest {
     }
     assertThat(pods).allMatch(pod -> Rest.json(pod).at("/spec/volumes").size() <= 3);
     assertThat(pods.stream().map(Pod::parse))
-        .allMatch(pod -> pod.isRunning() && !pod.volumes().isEmpty())
+        .allMatch(pod -> !pod.volumes().isEmpty())
         .anyMatch(pod -> pod.volumes().get(0).claimName().equals("data-" + pod.name()))
         .anyMatch(hasTwoVolumes((a, b) -> a.claimName().equals(b.name())))
         .anyMatch(hasTwoVolumes((a, b) -> a.name().startsWith(b.name())))
@@ -122,7 +122,7 @@ class RealisticObjectsTest {
   }
 
   @Example
-  void runningPodsHaveConditionsContainersAndEachUseOfAVolume() {
+  void podsHaveConditionsContainersAndEachUseOfAVolume() {
     List<String> pods = samples(podJson(volumeStatuses(V1_37), V1_37), SAMPLES);
 
     for (String text :
@@ -144,9 +144,7 @@ class RealisticObjectsTest {
   @Example
   void podsInAnyPhaseAreAlsoPendingTerminatingOrFinished() {
     List<JsonNode> pods =
-        samples(HealthArbitraries.podJsonInAnyPhase(volumeStatuses(V1_37), V1_37), SAMPLES).stream()
-            .map(Json::parse)
-            .toList();
+        samples(podJson(volumeStatuses(V1_37), V1_37), SAMPLES).stream().map(Json::parse).toList();
 
     assertThat(pods)
         .map(pod -> pod.at("/status/phase").asText())
@@ -159,8 +157,14 @@ class RealisticObjectsTest {
   }
 
   @Property(tries = 200, seed = "1")
-  void forAllGivesOnlyRunningPods(@ForAll Pod pod, @ForAll @Invalid Pod invalid) {
-    assertThat(List.of(pod, invalid)).allMatch(Pod::isRunning);
+  void forAllGivesPodsInAnyPhase(@ForAll Pod pod, @ForAll @Invalid Pod invalid) {
+    requireBothOutcomes("running", pod.isRunning());
+    requireBothOutcomes("invalid and running", invalid.isRunning());
+  }
+
+  @Example
+  void podsGivesOnlyRunningPods() {
+    assertThat(samples(HealthArbitraries.pods(volumeStatuses()), SAMPLES)).allMatch(Pod::isRunning);
   }
 
   @Provide

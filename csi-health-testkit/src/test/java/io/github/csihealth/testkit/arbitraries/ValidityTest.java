@@ -238,6 +238,7 @@ class ValidityTest {
     String patch = JSON.createObjectNode().set("status", object.remove("status")).toString();
     String namespace = object.at("/metadata/namespace").asText();
     String name = object.at("/metadata/name").asText();
+    object.withObject("/metadata").remove("finalizers"); // So that the object can be deleted.
     server.delete(resource, namespace, name);
     server.create(object.toString());
     return succeeds(() -> server.patchStatus(resource, namespace, name, patch));
