@@ -32,6 +32,7 @@ public final class FailedChecksConfigurator implements ArbitraryConfigurator {
     if (!type.isAnnotated(WithFailedChecks.class)) {
       return values;
     }
+    UnusedAnnotationHook.recordUse(WithFailedChecks.class);
     return (Arbitrary<T>) withFailedChecks(values, type.getRawType());
   }
 

@@ -126,7 +126,7 @@ public final class HealthProvider implements ArbitraryProvider {
 
   private static <T> Map.Entry<Class<?>, Choice> entry(
       Class<T> type, Arbitrary<T> byDefault, Arbitrary<T> invalid) {
-    return Map.entry(type, new Choice(byDefault, invalid));
+    return Map.entry(type, new Choice(byDefault, new InvalidConfigurator.InvalidValues<>(invalid)));
   }
 
   private static <T> Arbitrary<T> mostlyValid(Arbitrary<T> valid, Arbitrary<T> invalid) {

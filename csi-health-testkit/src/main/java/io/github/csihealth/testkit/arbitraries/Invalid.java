@@ -12,8 +12,12 @@ import java.lang.annotation.Target;
  * HealthArbitraries} lists.
  *
  * <p>For a collection, annotate the type argument, as in {@code @ForAll List<@Invalid
- * VolumeHealthCondition> conditions}. On the collection itself, the annotation has no effect, and
- * the elements are generated as usual.
+ * VolumeHealthCondition> conditions}.
+ *
+ * <p>Where the annotation cannot apply, the property fails with an {@link
+ * IllegalArgumentException}. That is so on the collection itself, on any other type, and on values
+ * that come from your own {@code @Provide} method, provider or domain. To provide invalid values,
+ * use a generator such as {@link HealthArbitraries#invalidVolumeReports}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

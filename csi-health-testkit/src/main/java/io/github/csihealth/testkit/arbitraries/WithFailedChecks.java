@@ -13,7 +13,8 @@ import java.lang.annotation.Target;
  * combined} with a failed check, so it must clear no stored fault.
  *
  * <p>It applies to the volume and storage reports and updates of {@link HealthArbitraries}, also if
- * they come from your own {@code @Provide} method. With any other type, the property fails with an
+ * they come from your own {@code @Provide} method. Under a {@code @Domain}, it also needs
+ * {@code @Domain(DomainContext.Global.class)}. Where it cannot apply, the property fails with an
  * {@link IllegalArgumentException}.
  */
 @Documented

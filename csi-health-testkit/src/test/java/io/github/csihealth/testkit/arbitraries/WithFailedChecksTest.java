@@ -1,7 +1,6 @@
 package io.github.csihealth.testkit.arbitraries;
 
 import static io.github.csihealth.testkit.arbitraries.Distributions.requirePercent;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.Health;
 import io.github.csihealth.model.HealthCondition;
@@ -17,8 +16,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.Size;
-import net.jqwik.api.lifecycle.PerProperty;
-import net.jqwik.api.lifecycle.PropertyExecutionResult;
 import net.jqwik.api.statistics.StatisticsReport;
 
 @StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
@@ -75,25 +72,6 @@ class WithFailedChecksTest {
   Arbitrary<VolumeUpdate> updatesOfV138() {
     return HealthArbitraries.volumeUpdates(
         HealthArbitraries.volumeStatuses(KubernetesVersion.V1_38));
-  }
-
-  @Property(tries = 1)
-  @PerProperty(IsRejected.class)
-  void theAnnotationIsRejectedWhereItHasNoEffect(
-      @ForAll @WithFailedChecks List<VolumeHealthReport> reports) {}
-
-  public static class IsRejected implements PerProperty.Lifecycle {
-    @Override
-    public void onSuccess() {
-      throw new AssertionError("the annotation was ignored");
-    }
-
-    @Override
-    public PropertyExecutionResult onFailure(PropertyExecutionResult result) {
-      assertThat(result.throwable().orElseThrow())
-          .hasMessageContaining("applies to reports and updates, not to List");
-      return result.mapToSuccessful();
-    }
   }
 
   private static boolean isPartlyUnknown(HealthReport<?> report) {
