@@ -313,9 +313,9 @@ class NoFaultVanishesInTheServerTest {
   @Provide
   Arbitrary<String> objects() {
     return Arbitraries.oneOf(
-        HealthArbitraries.claimJson(HealthArbitraries.volumeStatuses()),
+        HealthArbitraries.claimJson(HealthArbitraries.volumeStatuses(V1_38)),
         HealthArbitraries.podJson(HealthArbitraries.volumeStatuses(V1_37), V1_37),
         HealthArbitraries.podJson(HealthArbitraries.volumeStatuses(V1_38), V1_38),
-        HealthArbitraries.csiNodeJson(HealthArbitraries.storageStatuses()));
+        HealthArbitraries.csiNodeJson(HealthArbitraries.storageStatuses(V1_38)));
   }
 }

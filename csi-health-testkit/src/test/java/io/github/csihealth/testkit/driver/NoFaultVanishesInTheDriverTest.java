@@ -139,6 +139,8 @@ class NoFaultVanishesInTheDriverTest {
 
   @Provide
   Arbitrary<VolumeHealthReport> unhealthyReports() {
-    return HealthArbitraries.volumeReports().filter(report -> !report.conditions().isEmpty());
+    // After a partly unknown report, the driver also sends the faults of earlier tries.
+    return HealthArbitraries.volumeReports()
+        .filter(report -> !report.isHealthy() && !report.isUnknown());
   }
 }

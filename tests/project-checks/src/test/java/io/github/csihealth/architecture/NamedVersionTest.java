@@ -45,7 +45,7 @@ class NamedVersionTest {
 
   private static final Set<JavaCodeUnit> SHORT_OVERLOADS =
       CLASSES.stream()
-          // Without a version, these generators produce the statuses of every version.
+          // The provider of @ForAll parameters must follow the default of these generators.
           .filter(type -> !type.isEquivalentTo(HealthArbitraries.class))
           .flatMap(type -> type.getCodeUnits().stream())
           .filter(unit -> unit.getModifiers().contains(JavaModifier.PUBLIC))
