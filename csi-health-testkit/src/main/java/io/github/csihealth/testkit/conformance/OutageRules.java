@@ -32,14 +32,14 @@ final class OutageRules {
   private final HealthView view;
   private final WatchedVolumes watched;
   private final ChangeSteps steps;
-  private final OutageWarnings warnings;
+  private final OutageConditions conditions;
 
   private OutageRules(Trial trial, HealthView view) {
     this.trial = trial;
     this.view = view;
     watched = new WatchedVolumes(trial, view);
     steps = new ChangeSteps(trial, view, watched);
-    warnings = new OutageWarnings(view.call());
+    conditions = new OutageConditions(view.call());
   }
 
   /**
@@ -68,7 +68,7 @@ final class OutageRules {
     }
     playOutage();
     steps.degrade(watched.firstId(), "after a backend outage and a new fault");
-    warnings.throwIfAny();
+    conditions.throwIfAny();
   }
 
   /** Adds volumes with a fault; only one if the faults of different volumes affect each other. */
@@ -101,13 +101,13 @@ final class OutageRules {
    * For a list, the outage begins between two pages.
    */
   private void playOutage() throws RuleEndedException {
-    warnings.beginOutage(watched.lastAwaitedSightings());
+    conditions.beginOutage(watched.lastAwaitedSightings());
     HealthView.Poll interrupted = view.beginPoll(trial, watched.ids(), PageLimit.SMALLEST);
     TrialFaults.Fault outage = trial.faults().disconnectBackend();
     pollDuringOutage(interrupted);
     outage.end();
     watched.requireMatch(watched.ids(), "after the backend has returned", trial.recoveryTime(view));
-    warnings.endOutage(watched.lastAwaitedSightings());
+    conditions.endOutage(watched.lastAwaitedSightings());
   }
 
   /**
@@ -145,7 +145,7 @@ final class OutageRules {
    * recorded as warnings.
    */
   private void requireNoFaultHidden(List<Map<String, Sighting>> polls) throws RuleEndedException {
-    warnings.recordDuringOutage(polls);
+    conditions.recordDuringOutage(polls);
     Optional<String> hidden = watched.describeFirst(polls, this::hidesVolumeOrFault);
     if (hidden.isPresent()) {
       throw failed(

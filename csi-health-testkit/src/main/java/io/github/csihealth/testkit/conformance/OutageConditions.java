@@ -13,12 +13,12 @@ import java.util.Optional;
  * warning about the first suspicious change. A driver that cannot reach its backend knows neither
  * that a fault has ended, nor that data is lost.
  */
-final class OutageWarnings {
+final class OutageConditions {
   private final HealthCall call;
   private Map<String, Sighting> beforeOutage = Map.of();
   private Optional<String> warning = Optional.empty();
 
-  OutageWarnings(HealthCall call) {
+  OutageConditions(HealthCall call) {
     this.call = call;
   }
 
