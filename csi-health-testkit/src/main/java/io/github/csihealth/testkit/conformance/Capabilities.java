@@ -51,6 +51,16 @@ final class Capabilities {
     return offers(call.capability());
   }
 
+  /** Returns whether the driver offers an RPC of CSI v1.13 for the health of volumes. */
+  boolean offersVolumeHealth() throws RuleEndedException {
+    return offers(HealthCall.GET) || offers(HealthCall.LIST) || offers(HealthCall.NODE);
+  }
+
+  /** Returns whether the driver offers any health RPC of CSI v1.13. */
+  boolean offersHealth() throws RuleEndedException {
+    return offersVolumeHealth() || offers(HealthCall.STORAGE);
+  }
+
   /** Returns those of the RPCs that the driver offers, and skips the rule if it offers none. */
   List<HealthCall> requireAnyOf(HealthCall... calls) throws RuleEndedException {
     var offered = new ArrayList<HealthCall>();

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The steps that {@link ChangeRules} and {@link OutageRules} share. They add volumes to watch,
- * inject and repair faults, and end the rule if the RPC does not follow. A parameter {@code when}
- * is the start of the message in that case, such as "after a repair".
+ * The steps that the rules about changes, outages and the KEP's stories share. They add volumes to
+ * watch, inject and repair faults, and end the rule if the RPC does not follow. A parameter {@code
+ * when} is the start of the message in that case, such as "after a repair".
  */
 final class ChangeSteps {
   private final Trial trial;
@@ -94,10 +94,8 @@ final class ChangeSteps {
     return volumeId;
   }
 
-  /**
-   * Waits until all volumes look healthy, degrades the first, and waits until the RPC shows that.
-   */
-  void beginWithAFault() throws Exception {
+  /** Waits until all volumes look healthy, as they must before the first fault. */
+  void beginHealthy() throws RuleEndedException {
     Optional<String> beforeFault =
         watched.awaitOrDescribeMismatch(watched.ids(), trial.maxLag(view));
     if (beforeFault.isPresent()) {
@@ -106,6 +104,13 @@ final class ChangeSteps {
     // The RPC has just shown the volumes as healthy. From here on, a volume that it does not find
     // is the driver's fault, and not a mistake in the user's setup.
     trial.volumes().stopCheckingUserVolumes();
+  }
+
+  /**
+   * Waits until all volumes look healthy, degrades the first, and waits until the RPC shows that.
+   */
+  void beginWithAFault() throws Exception {
+    beginHealthy();
     String first = watched.firstId();
     watched.injectFault(first);
     Optional<String> afterFault =

@@ -3,7 +3,8 @@ package io.github.csihealth.testkit.conformance;
 /**
  * Injects real faults into the storage behind a driver, because most conformance rules need an
  * unhealthy volume. Implement the methods for the health that your driver reports: volumes, storage
- * backends or both. By default, each method throws {@link UnsupportedOperationException}.
+ * backends or both. By default, each method throws {@link UnsupportedOperationException}, so the
+ * suite does only what you have implemented.
  *
  * <p>A method must not return until the driver's next response will reflect the change. If a method
  * throws, the rule is {@link Verdict#INCONCLUSIVE}. Neither applies to a change during a
@@ -17,8 +18,9 @@ package io.github.csihealth.testkit.conformance;
  * as {@link Verdict#WARN}. If the injector throws for a second fault, they are {@link
  * Verdict#NOT_CHECKED}.
  *
- * <p>{@link #disconnectBackend} and {@link #reconnectBackend} are optional. Without them, the rules
- * about backend outages are {@link Verdict#NOT_ENABLED}.
+ * <p>Backend outages, {@link #deleteOnBackend} and {@link #cutDataPath} are optional. So is {@link
+ * #degradeStorage}, if the driver also reports the health of volumes. Without such a method, the
+ * rules that need it are {@link Verdict#NOT_ENABLED}.
  */
 public interface FaultInjector {
 
@@ -69,5 +71,31 @@ public interface FaultInjector {
   /** Ends the outage that {@link #disconnectBackend} began. */
   default void reconnectBackend() throws Exception {
     throw new UnsupportedOperationException("reconnectBackend is not implemented");
+  }
+
+  /**
+   * Deletes a volume on the storage backend without calling the driver, as an administrator might.
+   * This is story 1 of KEP-1432. Leave the driver's own record of the volume in place.
+   *
+   * <p>The suite passes only a volume that it has created, never one of {@link
+   * DriverConformance#volumes}. Afterwards, it calls DeleteVolume for the volume as usual.
+   */
+  default void deleteOnBackend(String volumeId) throws Exception {
+    throw new UnsupportedOperationException("deleteOnBackend is not implemented");
+  }
+
+  /**
+   * Cuts every connection through which the driver's node reads and writes its volumes, until
+   * {@link #restoreDataPath} is called. This is story 2 of KEP-1432. Unlike with {@link
+   * #disconnectBackend}, the volumes stop working on this node, so the node plugin must report them
+   * as inaccessible, and the storage as unreachable.
+   */
+  default void cutDataPath() throws Exception {
+    throw new UnsupportedOperationException("cutDataPath is not implemented");
+  }
+
+  /** Undoes {@link #cutDataPath}, so that the volumes work on the node again. */
+  default void restoreDataPath() throws Exception {
+    throw new UnsupportedOperationException("restoreDataPath is not implemented");
   }
 }

@@ -1,7 +1,6 @@
 package io.github.csihealth.testkit.conformance;
 
 import static io.github.csihealth.testkit.conformance.RuleEndedException.inconclusive;
-import static io.github.csihealth.testkit.conformance.RuleEndedException.notSetUp;
 import static io.github.csihealth.testkit.conformance.RuleEndedException.skipped;
 
 import com.google.protobuf.Message;
@@ -58,6 +57,11 @@ enum LegacyCall {
     return offered.contains(CONTROLLER_CONDITION) && offered.contains(rpcCapability);
   }
 
+  /** Returns whether the driver offers volume conditions in any RPC. */
+  static boolean isAnyOffered(Trial trial) throws RuleEndedException {
+    return GET.isOffered(trial) || LIST.isOffered(trial) || NODE.isOffered(trial);
+  }
+
   /** Takes a healthy volume that this RPC can report on, and returns its ID. */
   String takeVolume(Trial trial) throws Exception {
     String volumeId = trial.volumes().takeFor(successor);
@@ -71,7 +75,7 @@ enum LegacyCall {
       return;
     }
     if (this == NODE && trial.volumes().pathsOf(volumeId).publish().isEmpty()) {
-      throw notSetUp(
+      throw inconclusive(
           "needs the path at which "
               + volumeId
               + " is published: use volumePaths() to give it (--volume-path)");

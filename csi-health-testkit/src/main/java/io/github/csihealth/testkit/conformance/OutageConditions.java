@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.conformance;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
+import static io.github.csihealth.testkit.conformance.RuleEndedException.failed;
 
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
@@ -9,9 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Compares the conditions during and after a backend outage with those before it, and keeps a
- * warning about the first suspicious change. A driver that cannot reach its backend knows neither
- * that a fault has ended, nor that data is lost.
+ * Compares the conditions during and after a backend outage with those before it. A driver that
+ * cannot reach its backend does not know that a fault has ended, so a lost condition or a milder
+ * status fails the rule. A new DataLoss is only a warning, because the suite cannot know that it is
+ * false.
  */
 final class OutageConditions {
   private final HealthCall call;
@@ -27,12 +29,12 @@ final class OutageConditions {
     beforeOutage = Map.copyOf(sightings);
   }
 
-  void recordDuringOutage(List<Map<String, Sighting>> polls) {
+  void checkDuringOutage(List<Map<String, Sighting>> polls) throws RuleEndedException {
     for (Map<String, Sighting> poll : polls) {
-      poll.forEach((volumeId, sighting) -> {
-        keepFirst("during", compareConditions(volumeId, sighting));
-        keepFirst("during", compareSeverity(volumeId, sighting));
-      });
+      for (var volume : poll.entrySet()) {
+        compareConditions(volume.getKey(), volume.getValue());
+        requireNotMilder("during", volume.getKey(), volume.getValue());
+      }
     }
   }
 
@@ -40,60 +42,57 @@ final class OutageConditions {
    * Compares how the volumes look after the outage. Call this once the driver responds again, and
    * before any fault is repaired.
    */
-  void endOutage(Map<String, Sighting> sightings) {
-    sightings.forEach(
-        (volumeId, sighting) -> keepFirst("after", compareSeverity(volumeId, sighting)));
-  }
-
-  private void keepFirst(String when, Optional<String> finding) {
-    if (warning.isEmpty() && finding.isPresent()) {
-      warning = Optional.of(when + " a backend outage, " + finding.get());
+  void endOutage(Map<String, Sighting> sightings) throws RuleEndedException {
+    for (var volume : sightings.entrySet()) {
+      requireNotMilder("after", volume.getKey(), volume.getValue());
     }
   }
 
   /** Ends the rule with the first warning. Call it last, so that a warning hides no failure. */
-  void throwIfAny() throws RuleEndedException {
+  void throwAnyWarning() throws RuleEndedException {
     if (warning.isPresent()) {
       throw RuleEndedException.warning(warning.get());
     }
   }
 
-  /** Returns a warning if the volume has a milder status than before the outage. */
-  private Optional<String> compareSeverity(String volumeId, Sighting sighting) {
+  /** Fails the rule if the volume has a milder status than before the outage. */
+  private void requireNotMilder(String when, String volumeId, Sighting sighting)
+      throws RuleEndedException {
     Sighting earlier = beforeOutage.get(volumeId);
-    if (earlier == null || !sighting.isMilderThan(earlier)) {
-      return Optional.empty();
+    if (earlier != null && sighting.isMilderThan(earlier)) {
+      throw failed(
+          "%s a backend outage, %s has a milder status, although its fault was not repaired. Before the outage, %s. Now %s. Report the status for as long as the fault lasts"
+              .formatted(when, call.subject(volumeId), earlier.evidence(), sighting.evidence()));
     }
-    return Optional.of(
-        "%s has a milder status, although its fault was not repaired. Before the outage, %s. Now %s. Report the status for as long as the fault lasts"
-            .formatted(call.subject(volumeId), earlier.evidence(), sighting.evidence()));
   }
 
-  /** Returns a warning if the volume has gained a DataLoss or lost a condition in the outage. */
-  private Optional<String> compareConditions(String volumeId, Sighting sighting) {
+  /**
+   * Fails the rule if the volume has lost a condition, and records a warning for a new DataLoss.
+   */
+  private void compareConditions(String volumeId, Sighting sighting) throws RuleEndedException {
     Sighting earlier = beforeOutage.get(volumeId);
     // Get may report a faulty volume as unknown, and the caller then keeps the last known health. A
     // list entry must repeat the conditions: Kubernetes' own sidecar takes their absence for a
     // recovery.
     boolean isUnknownFromGet = call == HealthCall.GET && sighting.state() == Sighting.State.UNKNOWN;
     if (earlier == null || sighting.report().isEmpty() || isUnknownFromGet) {
-      return Optional.empty();
+      return;
     }
     VolumeHealthReport before = earlier.report().orElse(VolumeHealthReport.HEALTHY);
     VolumeHealthReport now = sighting.report().get();
-    if (now.has(DATA_LOSS) && !before.has(DATA_LOSS)) {
-      return Optional.of(
-          "volume %s gains a DataLoss: %s. Report that only if you are certain, because users may restore a backup"
-              .formatted(volumeId, sighting.evidence()));
+    if (warning.isEmpty() && now.has(DATA_LOSS) && !before.has(DATA_LOSS)) {
+      warning =
+          Optional.of(
+              "during a backend outage, volume %s gains a DataLoss: %s. Report that only if you are certain, because users may restore a backup"
+                  .formatted(volumeId, sighting.evidence()));
     }
     boolean hasLostACondition =
         before.conditions().stream().anyMatch(condition -> !isKeptOrWorse(condition, now));
     if (hasLostACondition) {
-      return Optional.of(
-          "volume %s loses a condition, which callers take for a recovery. Before the outage, %s. During the outage, %s. Fail the RPC, or repeat the last known conditions"
+      throw failed(
+          "during a backend outage, volume %s loses a condition, which callers take for a recovery. Before the outage, %s. During the outage, %s. Fail the RPC, or repeat the last known conditions"
               .formatted(volumeId, earlier.evidence(), sighting.evidence()));
     }
-    return Optional.empty();
   }
 
   /**

@@ -68,7 +68,7 @@ final class OutageRules {
     }
     playOutage();
     steps.degrade(watched.firstId(), "after a backend outage and a new fault");
-    conditions.throwIfAny();
+    conditions.throwAnyWarning();
   }
 
   /** Adds volumes with a fault; only one if the faults of different volumes affect each other. */
@@ -141,17 +141,17 @@ final class OutageRules {
   }
 
   /**
-   * Fails the rule if a volume looks gone, or looks healthy despite its fault. Lesser changes are
-   * recorded as warnings.
+   * Fails the rule if a volume looks gone, looks healthy despite its fault, or has lost a
+   * condition.
    */
   private void requireNoFaultHidden(List<Map<String, Sighting>> polls) throws RuleEndedException {
-    conditions.recordDuringOutage(polls);
     Optional<String> hidden = watched.describeFirst(polls, this::hidesVolumeOrFault);
     if (hidden.isPresent()) {
       throw failed(
           "during a backend outage, %s. Fail the RPC with a code such as UNAVAILABLE, or report the last known health if there is one"
               .formatted(hidden.get()));
     }
+    conditions.checkDuringOutage(polls);
   }
 
   private boolean hidesVolumeOrFault(String volumeId, State state) {

@@ -10,6 +10,9 @@ enum PageLimit {
   /** The smallest page size that the driver accepts, which gives the most pages. */
   SMALLEST,
 
+  /** The page size of this SDK's sidecar and pollers, which do not retry after a rejection. */
+  SIDECAR,
+
   /** An invalid limit, which the driver should reject. */
   NEGATIVE;
 

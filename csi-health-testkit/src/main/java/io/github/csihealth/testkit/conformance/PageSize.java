@@ -18,6 +18,8 @@ final class PageSize {
   /** The sizes to try, in this order, until the driver accepts one of them. */
   private static final List<Integer> CANDIDATES = List.of(1, 2, 5, 10, 20, 50, 100);
 
+  private static final int SIDECAR_PAGE_SIZE = 1000;
+
   private static final Set<Status.Code> REJECTIONS =
       Set.of(Status.Code.INVALID_ARGUMENT, Status.Code.OUT_OF_RANGE);
 
@@ -34,6 +36,7 @@ final class PageSize {
     return switch (limit) {
       case UNLIMITED -> 0;
       case SMALLEST -> smallest;
+      case SIDECAR -> SIDECAR_PAGE_SIZE;
       case NEGATIVE -> -1;
     };
   }
@@ -64,6 +67,15 @@ final class PageSize {
 
   private static boolean isRejection(RpcResult<?> result) {
     return REJECTIONS.contains(result.status().getCode());
+  }
+
+  /** Fails the rule if the driver has rejected a request with {@link PageLimit#SIDECAR}. */
+  static void requireSidecarSizeAccepted(RpcResult<?> firstPage) throws RuleEndedException {
+    if (firstPage.codeOrInconclusive() != Status.Code.OK) {
+      throw failed(
+          "with max_entries %s, which the sidecar sends, %s. If that is too many, return a smaller page"
+              .formatted(SIDECAR_PAGE_SIZE, firstPage));
+    }
   }
 
   /** Fails the rule if a page that was requested with the smallest size has more entries. */

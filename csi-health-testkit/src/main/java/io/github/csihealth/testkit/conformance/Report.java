@@ -21,6 +21,12 @@ record Report(List<Entry> entries, List<String> problems) {
   private static final int MAX_STORAGE_CONDITIONS = 16;
   private static final String NO_MODES = "";
 
+  /** How the model's problem about a duplicate condition begins. */
+  static final String DUPLICATE = "reported more than once";
+
+  /** How the model's problem about too many conditions begins. */
+  static final String TOO_MANY = "only the worst";
+
   /**
    * The status of a marker, which is unset. A <em>marker</em> is an entry that is no condition, but
    * describes the other entries of a response.
@@ -97,17 +103,28 @@ record Report(List<Entry> entries, List<String> problems) {
   }
 
   private static List<String> problemsOf(NodeGetStorageHealthResponse response) {
-    var conditions = response.getBackendHealthList();
-    // Keep the marker in a response that is too long, because the kubelet counts it too.
-    if (conditions.size() <= MAX_STORAGE_CONDITIONS) {
-      conditions =
-          withoutMarker(
-              conditions,
-              entry -> isMarker(HEALTH_UNKNOWN, entry.getStatusValue(), entry.getReason()));
-    }
+    var sent = response.getBackendHealthList();
+    var conditions =
+        withoutMarker(
+            sent, entry -> isMarker(HEALTH_UNKNOWN, entry.getStatusValue(), entry.getReason()));
     var unmarked =
         NodeGetStorageHealthResponse.newBuilder().addAllBackendHealth(conditions).build();
-    return HealthMapping.toReport(unmarked).problems();
+    var problems = new ArrayList<>(HealthMapping.toReport(unmarked).problems());
+    // The model merges entries that have the same modes, such as one for ext4 and one for xfs. CSI
+    // tells them apart by their whole capability, and the kubelet counts each, even a marker.
+    problems.removeIf(problem -> problem.startsWith(DUPLICATE));
+    long distinct =
+        conditions.stream()
+            .map(entry -> entry.toBuilder().clearMessage().build())
+            .distinct()
+            .count();
+    if (distinct < conditions.size()) {
+      problems.add(DUPLICATE);
+    }
+    if (sent.size() > MAX_STORAGE_CONDITIONS) {
+      problems.add(TOO_MANY);
+    }
+    return problems;
   }
 
   /**

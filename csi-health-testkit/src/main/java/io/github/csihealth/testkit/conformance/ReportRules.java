@@ -28,13 +28,18 @@ final class ReportRules {
    */
   private static final Map<String, String> REQUIREMENTS =
       ImmutableMap.of(
-          "unknown status", DEFINED_STATUSES,
-          "health could not be determined", DEFINED_STATUSES,
+          "unknown status",
+          DEFINED_STATUSES,
+          "health could not be determined",
+          DEFINED_STATUSES,
           "invalid reason",
-              "a reason of a letter followed by letters, digits, \"_\", \",\" or \":\", such as PathDown, that has at most 256 bytes and does not end with \",\" or \":\"",
-          "message truncated", "a message of at most 1024 bytes",
-          "reported more than once", "each status and reason only once",
-          "only the worst", "at most 16 conditions");
+          "a reason of a letter followed by letters, digits, \"_\", \",\" or \":\", such as PathDown, that has at most 256 bytes and does not end with \",\" or \":\"",
+          "message truncated",
+          "a message of at most 1024 bytes",
+          Report.DUPLICATE,
+          "each status and reason only once, or for storage once for each volume_capability",
+          Report.TOO_MANY,
+          "at most 16 conditions");
 
   /** How many responses {@link #reportsTheSame} compares. */
   private static final int REPETITIONS = 5;

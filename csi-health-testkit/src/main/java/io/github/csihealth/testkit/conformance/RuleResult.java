@@ -9,7 +9,8 @@ import java.time.Duration;
  * @param rule the description of the rule
  * @param source where the rule is specified
  * @param verdict the outcome of the check
- * @param detail why the rule did not pass; empty if it did
+ * @param detail why the rule did not pass. If it did, this is empty, or says what the driver's
+ *     users must set
  * @param time how long the check took
  */
 public record RuleResult(

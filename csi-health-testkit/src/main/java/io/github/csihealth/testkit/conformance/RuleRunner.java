@@ -5,22 +5,14 @@ import java.time.Duration;
 /** Checks one rule in a new {@link Trial}, cleans up, and turns the way it ended into a result. */
 final class RuleRunner {
 
-  /**
-   * The result of a rule, and how JUnit should count it.
-   *
-   * @param isExcused whether the rule was not checked, through no fault of the driver or the setup
-   */
-  record Outcome(RuleResult result, boolean isExcused) {}
-
   private RuleRunner() {}
 
-  static Outcome run(Rule rule, DriverConformance options, RunState run) {
+  static RuleResult run(Rule rule, DriverConformance options, RunState run) {
     long start = System.nanoTime();
     var trial = new Trial(options, run);
     DriverClient driver = trial.driver();
     Verdict verdict = Verdict.PASS;
     String detail = "";
-    boolean isExcused = false;
     try {
       check(rule, trial);
     } catch (RuleEndedException e) {
@@ -30,7 +22,6 @@ final class RuleRunner {
       if (e.isApplicable()) {
         detail = driver.withMountHint(detail);
       }
-      isExcused = e.isExcused();
     } catch (Exception e) {
       verdict = Verdict.INCONCLUSIVE;
       detail = "could not be tried: " + e;
@@ -38,8 +29,7 @@ final class RuleRunner {
     // A failed clean-up does not change the verdict. The run reports it after the last rule.
     trial.cleanUp((key, error) -> run.recordCleanUpFailure(key, driver.redact(error)));
     Duration time = Duration.ofNanos(System.nanoTime() - start);
-    var result = new RuleResult(rule.name(), rule.source(), verdict, driver.redact(detail), time);
-    return new Outcome(result, isExcused);
+    return new RuleResult(rule.name(), rule.source(), verdict, driver.redact(detail), time);
   }
 
   /**

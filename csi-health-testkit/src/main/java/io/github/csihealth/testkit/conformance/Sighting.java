@@ -51,6 +51,11 @@ record Sighting(
     return new Sighting(isGone ? State.GONE : State.UNKNOWN, result.toString());
   }
 
+  /** Returns whether the volume is inaccessible or has lost data, or the storage is unreachable. */
+  boolean isUnusable() {
+    return severity.isPresent() && severity.get().isMoreSevereThan(VolumeHealthStatusType.DEGRADED);
+  }
+
   /** Returns whether both sightings show a fault, and the other's fault is more severe. */
   boolean isMilderThan(Sighting other) {
     return severity.isPresent()

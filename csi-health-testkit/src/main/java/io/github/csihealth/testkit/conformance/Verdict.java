@@ -1,6 +1,9 @@
 package io.github.csihealth.testkit.conformance;
 
-/** The outcome of checking one conformance rule against a driver. */
+/**
+ * The outcome of checking one conformance rule against a driver. {@link #fails} says which verdicts
+ * fail a run.
+ */
 public enum Verdict {
   /** The driver satisfies the rule. */
   PASS,
@@ -10,8 +13,8 @@ public enum Verdict {
    *
    * <ul>
    *   <li>The driver violates an optional rule.
-   *   <li>The driver may be at fault. For example, it offers no health RPC, its conditions change
-   *       during an outage, or the faults of two volumes affect each other.
+   *   <li>The driver may be at fault. For example, it reports a new DataLoss during an outage, or
+   *       the faults of two volumes affect each other.
    *   <li>The run could not clean up a volume, a path or a fault.
    * </ul>
    */
@@ -23,7 +26,10 @@ public enum Verdict {
   /** The rule does not apply, because the driver lacks the capability. */
   SKIPPED,
 
-  /** The rule could not be checked, for example because there is no {@link FaultInjector}. */
+  /**
+   * The rule could not be checked, for example because there is no {@link FaultInjector}, or the
+   * driver reports no health at all. The run fails, and the detail says what to do.
+   */
   INCONCLUSIVE,
 
   /**
@@ -37,5 +43,27 @@ public enum Verdict {
    * The rule needs an optional part of the setup, such as backend outages. The detail says what is
    * missing. The driver still passes.
    */
-  NOT_ENABLED
+  NOT_ENABLED;
+
+  /**
+   * Returns whether this verdict fails a run. Both {@link DriverConformanceTest} and the {@code
+   * driver-conformance} command decide by this method.
+   *
+   * @param failsOnWarning whether {@link #WARN} fails the run too
+   */
+  public boolean fails(boolean failsOnWarning) {
+    return switch (this) {
+      case FAIL, INCONCLUSIVE -> true;
+      case WARN -> failsOnWarning;
+      case PASS, SKIPPED, NOT_CHECKED, NOT_ENABLED -> false;
+    };
+  }
+
+  /** Returns whether the rule was checked, whatever the outcome. */
+  public boolean isChecked() {
+    return switch (this) {
+      case PASS, WARN, FAIL -> true;
+      case SKIPPED, INCONCLUSIVE, NOT_CHECKED, NOT_ENABLED -> false;
+    };
+  }
 }

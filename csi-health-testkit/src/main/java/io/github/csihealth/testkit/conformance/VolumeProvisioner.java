@@ -17,6 +17,7 @@ import io.github.csihealth.csi.v1.NodeServiceCapability;
 import io.github.csihealth.csi.v1.NodeStageVolumeRequest;
 import io.github.csihealth.csi.v1.NodeUnpublishVolumeRequest;
 import io.github.csihealth.csi.v1.NodeUnstageVolumeRequest;
+import io.github.csihealth.csi.v1.Topology;
 import io.github.csihealth.csi.v1.Volume;
 import io.github.csihealth.csi.v1.VolumeCapability;
 import io.grpc.MethodDescriptor;
@@ -35,33 +36,32 @@ import java.util.UUID;
  */
 final class VolumeProvisioner {
 
-  private static final VolumeCapability MOUNTED =
-      VolumeCapability.newBuilder()
-          .setMount(VolumeCapability.MountVolume.getDefaultInstance())
-          .setAccessMode(
-              VolumeCapability.AccessMode.newBuilder()
-                  .setMode(VolumeCapability.AccessMode.Mode.SINGLE_NODE_WRITER))
-          .build();
-
-  /** The codes with which a driver may reject a volume for its parameters. */
+  /** The codes with which a driver may reject a volume for its parameters, size or topology. */
   private static final Set<Status.Code> REJECTED_PARAMETERS =
-      Set.of(Status.Code.INVALID_ARGUMENT, Status.Code.FAILED_PRECONDITION);
+      Set.of(
+          Status.Code.INVALID_ARGUMENT,
+          Status.Code.FAILED_PRECONDITION,
+          Status.Code.OUT_OF_RANGE,
+          Status.Code.RESOURCE_EXHAUSTED);
 
+  private final DriverConformance options;
   private final DriverClient driver;
   private final Capabilities capabilities;
   private final CleanUp cleanUp;
   private final Map<String, Volume> createdById = new HashMap<>();
   private final Map<String, NodePaths> pathsById = new HashMap<>();
 
-  VolumeProvisioner(DriverClient driver, Capabilities capabilities, CleanUp cleanUp) {
+  VolumeProvisioner(
+      DriverConformance options, DriverClient driver, Capabilities capabilities, CleanUp cleanUp) {
+    this.options = options;
     this.driver = driver;
     this.capabilities = capabilities;
     this.cleanUp = cleanUp;
   }
 
   /** Creates a volume, and returns its ID. */
-  String create(Map<String, String> parameters) throws RuleEndedException {
-    Volume volume = callCreateVolume(parameters);
+  String create() throws RuleEndedException {
+    Volume volume = callCreateVolume();
     callDuringCleanUp(ControllerGrpc.getDeleteVolumeMethod(), deleteRequest(volume));
     createdById.put(volume.getVolumeId(), volume);
     return volume.getVolumeId();
@@ -71,8 +71,8 @@ final class VolumeProvisioner {
    * Creates a volume, deletes it, and returns its ID. The clean-up repeats only a failed deletion,
    * because the driver may have given the ID to another volume by then.
    */
-  String createAndDelete(Map<String, String> parameters) throws RuleEndedException {
-    Volume volume = callCreateVolume(parameters);
+  String createAndDelete() throws RuleEndedException {
+    Volume volume = callCreateVolume();
     RpcResult<?> result =
         driver.call(ControllerGrpc.getDeleteVolumeMethod(), deleteRequest(volume));
     if (result.response() == null) {
@@ -82,15 +82,31 @@ final class VolumeProvisioner {
     return volume.getVolumeId();
   }
 
-  private Volume callCreateVolume(Map<String, String> parameters) throws RuleEndedException {
+  private Volume callCreateVolume() throws RuleEndedException {
     var request =
         CreateVolumeRequest.newBuilder()
             .setName("csi-health-conformance-" + UUID.randomUUID())
-            .addVolumeCapabilities(MOUNTED)
-            .putAllParameters(parameters)
-            .putAllSecrets(driver.secrets())
-            .build();
-    return callForSetup(ControllerGrpc.getCreateVolumeMethod(), request).getVolume();
+            .addVolumeCapabilities(volumeCapability())
+            .putAllParameters(options.createParameters())
+            .putAllSecrets(driver.secrets());
+    if (options.createCapacityBytes() > 0) {
+      request.getCapacityRangeBuilder().setRequiredBytes(options.createCapacityBytes());
+    }
+    if (!options.createTopology().isEmpty()) {
+      Topology topology = Topology.newBuilder().putAllSegments(options.createTopology()).build();
+      request.getAccessibilityRequirementsBuilder().addRequisite(topology).addPreferred(topology);
+    }
+    return callForSetup(ControllerGrpc.getCreateVolumeMethod(), request.build()).getVolume();
+  }
+
+  /** Returns the capability with which volumes are created, attached, staged and published. */
+  private VolumeCapability volumeCapability() {
+    var capability = VolumeCapability.newBuilder();
+    capability.getAccessModeBuilder().setMode(VolumeCapability.AccessMode.Mode.SINGLE_NODE_WRITER);
+    if (options.createsBlockVolumes()) {
+      return capability.setBlock(VolumeCapability.BlockVolume.getDefaultInstance()).build();
+    }
+    return capability.setMount(VolumeCapability.MountVolume.getDefaultInstance()).build();
   }
 
   private DeleteVolumeRequest deleteRequest(Volume volume) {
@@ -124,7 +140,7 @@ final class VolumeProvisioner {
             .setVolumeId(volumeId)
             .setTargetPath(target)
             .setStagingTargetPath(staging)
-            .setVolumeCapability(MOUNTED)
+            .setVolumeCapability(volumeCapability())
             .putAllPublishContext(publishContext)
             .putAllVolumeContext(volume.getVolumeContextMap())
             .putAllSecrets(driver.secrets())
@@ -157,7 +173,7 @@ final class VolumeProvisioner {
             ControllerPublishVolumeRequest.newBuilder()
                 .setVolumeId(volume.getVolumeId())
                 .setNodeId(nodeId)
-                .setVolumeCapability(MOUNTED)
+                .setVolumeCapability(volumeCapability())
                 .putAllVolumeContext(volume.getVolumeContextMap())
                 .putAllSecrets(driver.secrets())
                 .build())
@@ -187,7 +203,7 @@ final class VolumeProvisioner {
         NodeStageVolumeRequest.newBuilder()
             .setVolumeId(volume.getVolumeId())
             .setStagingTargetPath(path.toString())
-            .setVolumeCapability(MOUNTED)
+            .setVolumeCapability(volumeCapability())
             .putAllPublishContext(publishContext)
             .putAllVolumeContext(volume.getVolumeContextMap())
             .putAllSecrets(driver.secrets())
@@ -204,7 +220,8 @@ final class VolumeProvisioner {
           "see the driver's log, or use volumes() to give existing volumes (--volume-id)";
       if (REJECTED_PARAMETERS.contains(result.status().getCode())) {
         advice +=
-            ". If the driver requires parameters, pass them with volumeParameters (--volume-parameters)";
+            ". If the driver requires parameters, pass them with volumeParameters (--volume-parameters)"
+                + ". It may also need volumeCapacity (--volume-capacity), topology (--topology) or blockVolumes (--block-volumes)";
       }
       throw inconclusive("needs a volume, but " + result + ": " + advice);
     }

@@ -5,6 +5,7 @@ import static io.github.csihealth.testkit.conformance.RuleEndedException.warning
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.common.base.Stopwatch;
+import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.grpc.Status;
 import java.time.Duration;
@@ -26,7 +27,7 @@ final class VolumeRules {
               HealthCall.NODE,
               "needs no paths",
               "NodeGetVolumeHealthRequest",
-              trial -> callNodeWithPath(trial, /* path= */ "").expect(Status.Code.OK)),
+              VolumeRules::needsNoPaths),
           Rule.of(
               HealthCall.NODE,
               "accepts a path of 128 bytes",
@@ -134,6 +135,45 @@ final class VolumeRules {
   private static RpcResult<?> callNodeWithPath(Trial trial, String path) throws Exception {
     String volumeId = trial.volumes().takeFor(HealthCall.NODE);
     return trial.health().getFromNode(volumeId, new NodePaths(path, /* staging= */ ""));
+  }
+
+  /**
+   * CSI makes both paths optional, and the kubelet sends no publish path for a raw block volume.
+   */
+  private static void needsNoPaths(Trial trial) throws Exception {
+    String volumeId = trial.volumes().takeFor(HealthCall.NODE);
+    var withoutPaths = trial.health().getFromNode(volumeId, NodePaths.UNKNOWN);
+    withoutPaths.expect(Status.Code.OK);
+    if (hasConditions(trial.health().get(HealthCall.NODE, volumeId))) {
+      return; // The missing paths are not the cause, and another rule checks healthy volumes.
+    }
+    requireNoFalseFault(withoutPaths, "without paths");
+
+    var stagingOnly = new NodePaths(/* publish= */ "", trial.volumes().pathsOf(volumeId).staging());
+    var withoutPublishPath = trial.health().getFromNode(volumeId, stagingOnly);
+    // INTERNAL stands for unknown health, as when nothing is mounted at the staging path.
+    if (withoutPublishPath.codeOrInconclusive() != Status.Code.INTERNAL) {
+      withoutPublishPath.expect(Status.Code.OK);
+      requireNoFalseFault(withoutPublishPath, "with only a staging path");
+    }
+  }
+
+  private static boolean hasConditions(RpcResult<Optional<VolumeHealth>> result)
+      throws RuleEndedException {
+    return result
+        .responseWithoutSecret()
+        .filter(health -> health.getHealthStatusesCount() > 0)
+        .isPresent();
+  }
+
+  private static void requireNoFalseFault(RpcResult<Optional<VolumeHealth>> result, String request)
+      throws RuleEndedException {
+    Optional<VolumeHealth> health = result.responseWithoutSecret();
+    if (health.isPresent() && !HealthMapping.toReport(health.get()).conditions().isEmpty()) {
+      throw failed(
+          "for a request %s, it reports %s for a healthy volume. Check only the paths that the request has: the kubelet sends no publish path for a raw block volume"
+              .formatted(request, Report.of(health.get())));
+    }
   }
 
   private static void acceptsALongPath(Trial trial) throws Exception {

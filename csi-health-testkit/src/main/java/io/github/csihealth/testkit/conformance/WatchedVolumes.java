@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -172,8 +173,34 @@ final class WatchedVolumes {
     return mismatch;
   }
 
+  /**
+   * Polls the first volume until each of its sightings is as expected.
+   *
+   * @return the evidence of an unexpected sighting if time runs out; empty on success
+   */
+  Optional<String> awaitFirst(Predicate<Sighting> isExpected, Duration limit)
+      throws RuleEndedException {
+    return pollUntilStable(
+        List.of(firstId()),
+        limit,
+        polls ->
+            polls.stream()
+                .flatMap(poll -> poll.values().stream())
+                .filter(isExpected.negate())
+                .findFirst()
+                .map(Sighting::evidence));
+  }
+
   /** Polls until there is no mismatch. If time runs out, returns the mismatch that remains. */
   private Optional<String> pollUntilMatch(List<String> polledIds, Duration limit)
+      throws RuleEndedException {
+    return pollUntilStable(polledIds, limit, polls -> describeFirst(polls, this::isMismatch));
+  }
+
+  private Optional<String> pollUntilStable(
+      List<String> polledIds,
+      Duration limit,
+      Function<List<Map<String, Sighting>>, Optional<String>> findMismatch)
       throws RuleEndedException {
     var time = Stopwatch.createStarted();
     // Time runs out only with a poll that began after the limit. An earlier poll may be outdated,
@@ -183,7 +210,7 @@ final class WatchedVolumes {
     while (matchingPolls < STABLE_POLLS) {
       var polls = view.poll(trial, polledIds);
       polls.forEach(lastAwaitedSightings::putAll);
-      Optional<String> mismatch = describeFirst(polls, this::isMismatch);
+      Optional<String> mismatch = findMismatch.apply(polls);
       if (mismatch.isEmpty()) {
         matchingPolls++;
       } else if (pollStartNanos < limit.toNanos()) {

@@ -192,7 +192,7 @@ final class BackendFixture implements AutoCloseable {
   private record Page(List<String> ids, String nextToken) {
     static Page of(String token, int maxEntries) {
       int from = Math.max(0, VOLUMES.indexOf(token)); // An unknown token starts the list.
-      int to = maxEntries == 0 ? VOLUMES.size() : from + maxEntries;
+      int to = maxEntries == 0 ? VOLUMES.size() : Math.min(VOLUMES.size(), from + maxEntries);
       return new Page(VOLUMES.subList(from, to), to < VOLUMES.size() ? VOLUMES.get(to) : "");
     }
   }

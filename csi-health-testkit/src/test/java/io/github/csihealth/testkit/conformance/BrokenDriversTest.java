@@ -22,6 +22,7 @@ import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.ControllerServiceCapability;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
+import io.github.csihealth.csi.v1.StorageHealthErrorType;
 import io.github.csihealth.csi.v1.VolumeCapability;
 import io.github.csihealth.csi.v1.VolumeCapability.AccessMode.Mode;
 import io.github.csihealth.csi.v1.VolumeCapability.BlockVolume;
@@ -154,7 +155,98 @@ class BrokenDriversTest {
     addChangingModes(drivers);
     addMisreportedHealthyVolumes(drivers);
     addSecretsAndErrors(drivers);
+    addMissingPaths(drivers);
+    addLargePages(drivers);
+    addUnderstatedStories(drivers);
     return drivers.stream();
+  }
+
+  private static void addMissingPaths(List<Broken> drivers) {
+    String rule = "NodeGetVolumeHealth needs no paths";
+    drivers.add(
+        new Broken(
+            "a false fault without paths",
+            falseFaultWithoutPublishPath(/* hasStagingPath= */ false),
+            rule));
+    drivers.add(
+        new Broken(
+            "a false fault with only a staging path",
+            falseFaultWithoutPublishPath(/* hasStagingPath= */ true),
+            rule));
+    drivers.add(
+        new Broken(
+            "the node rejects a staging path alone",
+            Lie.about(
+                NODE_GET_VOLUME_HEALTH,
+                (request, good) ->
+                    request.getVolumePublishPath().isEmpty()
+                            && !request.getStagingTargetPath().isEmpty()
+                        ? fail(Status.INVALID_ARGUMENT)
+                        : good.apply(request)),
+            rule));
+  }
+
+  private static ClientInterceptor falseFaultWithoutPublishPath(boolean hasStagingPath) {
+    return Lie.about(
+        NODE_GET_VOLUME_HEALTH,
+        (request, good) -> {
+          var response = good.apply(request).toBuilder();
+          if (request.getVolumePublishPath().isEmpty()
+              && request.getStagingTargetPath().isEmpty() != hasStagingPath) {
+            response
+                .getVolumeHealthBuilder()
+                .addHealthStatuses(entry(VolumeHealthErrorType.INACCESSIBLE, "StatFailed", ""));
+          }
+          return response.build();
+        });
+  }
+
+  private static void addLargePages(List<Broken> drivers) {
+    String rule = "ControllerListVolumeHealth lists the same volumes with any max_entries";
+    drivers.add(
+        new Broken(
+            "the sidecar's page size is rejected",
+            Lie.about(
+                LIST_VOLUME_HEALTH,
+                (request, good) ->
+                    request.getMaxEntries() > 999
+                        ? fail(Status.INVALID_ARGUMENT)
+                        : good.apply(request)),
+            rule));
+    drivers.add(
+        new Broken(
+            "the sidecar's page size gives an empty list",
+            Lie.about(
+                LIST_VOLUME_HEALTH,
+                (request, good) ->
+                    request.getMaxEntries() == 1000 ? page("") : good.apply(request)),
+            rule));
+  }
+
+  /** {@link StoriesTest} has the other ways to fail these rules. */
+  private static void addUnderstatedStories(List<Broken> drivers) {
+    Map<HealthCall, String> rules =
+        Map.of(
+            HealthCall.GET,
+            Rules.SHOWS_A_DELETION,
+            HealthCall.LIST,
+            Rules.SHOWS_A_DELETION,
+            HealthCall.NODE,
+            "reports INACCESSIBLE while the node's data path is cut",
+            HealthCall.STORAGE,
+            "reports STORAGE_UNREACHABLE while the node's data path is cut");
+    for (HealthCall call : HealthCall.values()) {
+      int degraded =
+          call == HealthCall.STORAGE
+              ? StorageHealthErrorType.STORAGE_DEGRADED_VALUE
+              : VolumeHealthErrorType.DEGRADED_VALUE;
+      drivers.add(
+          new Broken(
+              call + " calls every fault degraded",
+              reportingEach(
+                  call, entry -> List.of(entry.toBuilder().setStatusValue(degraded).build())),
+              call + " " + rules.get(call)));
+    }
   }
 
   private static void addIdentity(List<Broken> drivers) {

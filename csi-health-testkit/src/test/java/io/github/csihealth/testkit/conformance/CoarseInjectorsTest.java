@@ -35,7 +35,8 @@ class CoarseInjectorsTest {
     List<RuleResult> notPassed =
         conformance
             .selectedRules()
-            .map(rule -> RuleRunner.run(rule, conformance, run).result())
+            .filter(rule -> !Rules.isAboutAStory(rule.source()))
+            .map(rule -> RuleRunner.run(rule, conformance, run))
             .filter(
                 result -> result.verdict() != Verdict.PASS && result.verdict() != Verdict.SKIPPED)
             .toList();

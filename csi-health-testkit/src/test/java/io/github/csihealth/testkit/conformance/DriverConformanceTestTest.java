@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.conformance;
 
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.github.csihealth.csi.v1.ControllerServiceCapability;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
@@ -9,11 +10,14 @@ import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.testkit.TestOutcomes;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.EngineFilter;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -52,8 +56,8 @@ class DriverConformanceTestTest {
         .isInstanceOf(AssertionFailedError.class)
         .hasMessageContaining("not a domain name");
     assertThat(outcomes.notPassed().get("ControllerGetVolumeHealth reports a fault"))
-        .isInstanceOf(TestAbortedException.class)
-        .hasMessageContaining("INCONCLUSIVE: needs a fault");
+        .isInstanceOf(AssertionFailedError.class)
+        .hasMessageContaining("withoutFaults()");
     assertThat(outcomes.notPassed().get("ControllerListVolumeHealth answers"))
         .isInstanceOf(TestAbortedException.class)
         .hasMessageContaining("SKIPPED: the driver does not offer");
@@ -61,6 +65,55 @@ class DriverConformanceTestTest {
     String optional = "ControllerGetVolumeHealth reports no conditions of a healthy volume";
     assertThat(outcomes.passed()).contains(optional);
     assertThat(published).containsOnlyKeys(optional);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // verdict, outcome, outcome if warnings fail
+    "PASS, passed, passed",
+    "WARN, passed, failed",
+    "FAIL, failed, failed",
+    "INCONCLUSIVE, failed, failed",
+    "SKIPPED, aborted, aborted",
+    "NOT_CHECKED, aborted, aborted",
+    "NOT_ENABLED, aborted, aborted"
+  })
+  void aTestFailsForTheSameVerdictsAsTheCommand(Verdict verdict, String lenient, String strict) {
+    assertThat(outcomeOf(verdict, /* isStrict= */ false)).isEqualTo(lenient);
+    assertThat(outcomeOf(verdict, /* isStrict= */ true)).isEqualTo(strict);
+    assertThat(verdict.fails(/* failsOnWarning= */ false)).isEqualTo(lenient.equals("failed"));
+    assertThat(verdict.fails(/* failsOnWarning= */ true)).isEqualTo(strict.equals("failed"));
+  }
+
+  private String outcomeOf(Verdict verdict, boolean isStrict) {
+    var test =
+        new DriverConformanceTest() {
+          @Override
+          protected DriverConformance driver() {
+            return DriverConformance.of(fake.channel());
+          }
+
+          @Override
+          protected boolean failsOnWarning(RuleResult warning) {
+            return isStrict;
+          }
+        };
+    var result = new RuleResult("a rule", "CSI", verdict, /* detail= */ "", Duration.ZERO);
+    Throwable thrown = catchThrowable(() -> test.report(result, entries -> {}));
+    if (thrown == null) {
+      return "passed";
+    }
+    return thrown instanceof TestAbortedException ? "aborted" : "failed";
+  }
+
+  @Test
+  void adviceIsPublishedAndItsTestPasses() {
+    var published = new HashMap<String, String>();
+
+    tests.report(
+        new RuleResult("a rule", "CSI", Verdict.PASS, "Set it.", Duration.ZERO), published::putAll);
+
+    assertThat(published).containsEntry("a rule", "Set it.");
   }
 
   @Test
@@ -140,6 +193,6 @@ class DriverConformanceTestTest {
                 .build(),
             summary);
     assertThat(summary.getSummary().getTestsSucceededCount())
-        .isEqualTo(DriverConformance.rules().size());
+        .isEqualTo(DriverConformance.rules().size() - DeletionRules.RULES.size());
   }
 }

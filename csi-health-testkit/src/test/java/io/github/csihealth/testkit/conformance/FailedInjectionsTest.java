@@ -89,8 +89,7 @@ class FailedInjectionsTest {
   private RuleResult check(String name, FaultInjector injector) {
 
     return RuleRunner.run(
-            Rules.named(name), driver.conformance(driver.fake.channel()).faults(injector), run)
-        .result();
+        Rules.named(name), driver.conformance(driver.fake.channel()).faults(injector), run);
   }
 
   @ParameterizedTest

@@ -92,7 +92,6 @@ class FailedRepairsTest {
             .faults(new Injector(failing))
             .volumes(List.of(givenVolumes));
     return RuleRunner.run(Rules.named("ControllerGetVolumeHealth " + rule), conformance, run)
-        .result()
         .verdict();
   }
 

@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.conformance;
 
+import static io.github.csihealth.testkit.conformance.Rules.SHOWS_A_DELETION;
 import static io.github.csihealth.testkit.driver.CsiMethods.GET_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.CsiMethods.NODE_GET_VOLUME_HEALTH;
@@ -40,6 +41,9 @@ class GivenVolumesTest {
         request -> VOLUMES.contains(request.getVolumeId()));
 
     for (RuleResult result : conformance.run()) {
+      if (result.rule().endsWith(SHOWS_A_DELETION)) {
+        continue; // The suite deletes no given volume.
+      }
       boolean isAboutAVolumeOnTheNode =
           result.rule().startsWith("NodeGetVolumeHealth")
               && !result.rule().contains("unknown volume")
@@ -93,6 +97,7 @@ class GivenVolumesTest {
   @Test
   void aVolumeThatIsGivenTwiceCountsOnce() {
     assertThat(conformance.volumes(List.of("a", "a", "b", "b", "c")).run())
+        .filteredOn(result -> !result.rule().endsWith(SHOWS_A_DELETION))
         .allMatch(result -> result.verdict() == Verdict.PASS);
   }
 

@@ -185,9 +185,9 @@ class OutageRulesTest {
   @ParameterizedTest
   @CsvSource({
     // a volume's fault, its report in the outage, that of a healthy volume, verdict, detail
-    "DATA_LOSS/Lost, DEGRADED/ApiDown, UNKNOWN/HealthUnknown, WARN, loses a condition",
-    "DEGRADED/Slow, DEGRADED/ApiDown, UNKNOWN/HealthUnknown, WARN, loses a condition",
-    "DATA_LOSS/Lost, UNKNOWN/HealthUnknown, UNKNOWN/HealthUnknown, WARN, loses a condition",
+    "DATA_LOSS/Lost, DEGRADED/ApiDown, UNKNOWN/HealthUnknown, FAIL, loses a condition",
+    "DEGRADED/Slow, DEGRADED/ApiDown, UNKNOWN/HealthUnknown, FAIL, loses a condition",
+    "DATA_LOSS/Lost, UNKNOWN/HealthUnknown, UNKNOWN/HealthUnknown, FAIL, loses a condition",
     "DATA_LOSS/Lost, DATA_LOSS/Lost, DATA_LOSS/Lost, WARN, gains a DataLoss",
     "DATA_LOSS/Lost, DATA_LOSS/Lost, DEGRADED/ApiDown, PASS, ''",
     "DEGRADED/Slow, INACCESSIBLE/ArrayDown, INACCESSIBLE/ArrayDown, PASS, ''"

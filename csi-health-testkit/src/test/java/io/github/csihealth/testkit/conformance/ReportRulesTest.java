@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.StorageHealthErrorType;
+import io.github.csihealth.csi.v1.VolumeCapability.AccessMode.Mode;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
@@ -57,6 +58,34 @@ class ReportRulesTest {
       assertThat(Report.of(response.build()).problems().isEmpty())
           .isEqualTo(entries <= MAX_CONDITIONS);
     }
+  }
+
+  @Test
+  void storageConditionsAreToldApartByTheirWholeCapability() {
+    assertThat(storageFaultOn(List.of("ext4", "xfs")).problems()).isEmpty();
+    assertThat(ReportRules.unmetRequirements(storageFaultOn(List.of("ext4", "xfs", "xfs"))))
+        .singleElement()
+        .asString()
+        .startsWith("each status and reason only once");
+    assertThat(
+            ReportRules.unmetRequirements(
+                storageFaultOn(IntStream.range(0, 17).mapToObj(i -> "fs" + i).toList())))
+        .containsExactly("at most 16 conditions");
+  }
+
+  private static Report storageFaultOn(List<String> fsTypes) {
+    var response = NodeGetStorageHealthResponse.newBuilder();
+    for (String fsType : fsTypes) {
+      var capability = VolumeDriver.mountCapability(Mode.SINGLE_NODE_WRITER).toBuilder();
+      capability.getMountBuilder().setFsType(fsType);
+      response
+          .addBackendHealthBuilder()
+          .setStatus(StorageHealthErrorType.STORAGE_DEGRADED)
+          .setReason("PathLost")
+          .setMessage("entry " + response.getBackendHealthCount())
+          .setVolumeCapability(capability);
+    }
+    return Report.of(response.build());
   }
 
   @Test

@@ -60,6 +60,6 @@ class RuleDetailsTest {
         .extracting(RuleResult::detail)
         .contains(
             "the FaultInjector failed: the disk cannot be pulled",
-            "the FaultInjector failed: degradeStorage is not implemented");
+            "needs a fault of the storage, but degradeStorage is not implemented: implement degradeStorage and recoverStorage in the FaultInjector");
   }
 }

@@ -13,7 +13,13 @@ final class Rules {
   static final String CATCHES_UP =
       "reports faults and repairs that happened during a backend outage";
 
+  static final String SHOWS_A_DELETION = "does not hide a volume that was deleted on the backend";
+
   private Rules() {}
+
+  static boolean isAboutAStory(String source) {
+    return source.startsWith("KEP-1432 story");
+  }
 
   /** Returns the rule of CSI v1.13 or of CSI v1.12 with this full name. */
   static Rule named(String name) {

@@ -71,7 +71,7 @@ class SecretsTest {
    * @param fragment a part of the secret that escaping does not change
    */
   @ParameterizedTest
-  @CsvSource({"open sesame, sesame", "pä\"ss\\Zq8x, Zq8x", "path-to-the-treasure, treasure"})
+  @CsvSource({"open sesame, sesame", "pä\"ss\\Zq8x, Zq8x", "road-to-the-treasure, treasure"})
   void noResultShowsASecretThatTheDriverRepeats(String secret, String fragment) {
     driver.fake.healthy("a").healthy("b").healthy("c");
     var echo =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
+import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.testkit.DeadlineRecorder;
 import io.grpc.ClientInterceptors;
 import io.grpc.Status;
@@ -45,6 +46,7 @@ class SetupTest {
     conformance.faults(driver.limitToStorage());
     assertThat(runAndCollectNotPassed(conformance))
         .filteredOn(result -> result.verdict() != Verdict.SKIPPED)
+        .filteredOn(result -> !Rules.isAboutAStory(result.source()))
         .as("the two rules about outages")
         .hasSize(2)
         .allSatisfy(result -> {
@@ -79,6 +81,49 @@ class SetupTest {
         .isNotEmpty()
         .allMatch(result -> result.detail().contains("--volume-parameters"));
     assertThat(runAndCollectNotPassed(picky.volumeParameters(Map.of("pool", "fast")))).isEmpty();
+  }
+
+  @Test
+  void volumesHaveAFileSystemAndNoCapacityOrTopologyByDefault() {
+    conformance.check(Rules.named("NodeGetVolumeHealth answers"));
+
+    var request = driver.fake.requests(ControllerGrpc.getCreateVolumeMethod()).getFirst();
+    assertThat(request.getVolumeCapabilities(0).hasMount()).isTrue();
+    assertThat(request.hasCapacityRange()).isFalse();
+    assertThat(request.hasAccessibilityRequirements()).isFalse();
+  }
+
+  @Test
+  void volumesGetTheirModeCapacityAndTopology() {
+    conformance.blockVolumes().volumeCapacity(4096).topology(Map.of("zone", "a"));
+
+    conformance.check(Rules.named("NodeGetVolumeHealth answers"));
+
+    var fake = driver.fake;
+    var request = fake.requests(ControllerGrpc.getCreateVolumeMethod()).getFirst();
+    var topology = request.getAccessibilityRequirements();
+    assertThat(request.getCapacityRange().getRequiredBytes()).isEqualTo(4096);
+    assertThat(topology.getRequisite(0).getSegmentsMap()).isEqualTo(Map.of("zone", "a"));
+    assertThat(topology.getPreferredList()).isEqualTo(topology.getRequisiteList());
+    assertThat(
+            List.of(
+                request.getVolumeCapabilities(0),
+                fake.requests(ControllerGrpc.getControllerPublishVolumeMethod())
+                    .getFirst()
+                    .getVolumeCapability(),
+                fake.requests(NodeGrpc.getNodeStageVolumeMethod()).getFirst().getVolumeCapability(),
+                fake.requests(NodeGrpc.getNodePublishVolumeMethod())
+                    .getFirst()
+                    .getVolumeCapability()))
+        .allMatch(capability -> capability.hasBlock());
+  }
+
+  @Test
+  void aDriverThatRejectsTheSizeGetsAdvice() {
+    driver.fake.fail(ControllerGrpc.getCreateVolumeMethod(), Status.OUT_OF_RANGE);
+
+    assertThat(conformance.check(Rules.named("NodeGetVolumeHealth answers")).detail())
+        .contains("--volume-capacity", "--topology");
   }
 
   @Test

@@ -125,15 +125,12 @@ class StatusBugsOfDriversTest {
     return rows;
   }
 
-  /** Reporting a fault after its repair, or hiding one, fails. Understating a fault only warns. */
+  /** Reporting a fault after its repair, or hiding or understating one, fails. */
   private static Verdict expected(Health truth, Phase phase, Health reported) {
     if (phase == Phase.AFTER_REPAIR) {
       return reported == Health.HEALTHY ? Verdict.PASS : Verdict.FAIL;
     }
-    if (reported == Health.HEALTHY) {
-      return Verdict.FAIL;
-    }
-    return reported == truth ? Verdict.PASS : Verdict.WARN;
+    return reported == truth ? Verdict.PASS : Verdict.FAIL;
   }
 
   @ParameterizedTest

@@ -57,6 +57,9 @@ final class VolumeDriver implements FaultInjector, AutoCloseable {
   /** The volumes that were created and not yet deleted: volume-1, volume-2 and so on. */
   final Set<String> volumes = new ConcurrentSkipListSet<>();
 
+  /** The volumes that were passed to {@link #deleteOnBackend}. */
+  final Set<String> deletedOnBackend = new ConcurrentSkipListSet<>();
+
   private final AtomicInteger lastId = new AtomicInteger();
   private volatile boolean isDisconnected;
 
@@ -157,6 +160,35 @@ final class VolumeDriver implements FaultInjector, AutoCloseable {
   @Override
   public void reconnectBackend() {
     isDisconnected = false;
+  }
+
+  @Override
+  public void deleteOnBackend(String volumeId) {
+    deletedOnBackend.add(volumeId);
+    fake.setHealth(volumeId, entry(VolumeHealthErrorType.INACCESSIBLE, "VolumeNotFound", ""));
+  }
+
+  /** It affects the created volumes, or else the given volume "a". */
+  @Override
+  public void cutDataPath() {
+    volumesOnNode()
+        .forEach(
+            id -> fake.setHealth(id, entry(VolumeHealthErrorType.INACCESSIBLE, "PathsLost", "")));
+    fake.setStorageHealth(
+        StorageBackendHealth.newBuilder()
+            .setStatus(StorageHealthErrorType.STORAGE_UNREACHABLE)
+            .setReason("PathsLost")
+            .build());
+  }
+
+  @Override
+  public void restoreDataPath() {
+    volumesOnNode().forEach(fake::healthy);
+    recoverStorage();
+  }
+
+  private Set<String> volumesOnNode() {
+    return volumes.isEmpty() ? Set.of("a") : volumes;
   }
 
   /**

@@ -2,14 +2,17 @@ package io.github.csihealth.examples.driverconformance;
 
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.unix.UnixEndpoint;
+import io.github.csihealth.examples.driverconformance.FaultCommand.Extra;
 import io.github.csihealth.testkit.conformance.DriverConformance;
 import io.github.csihealth.testkit.conformance.RuleResult;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -42,8 +45,14 @@ import picocli.CommandLine.Spec;
       "  recover <volume-id>   repair it",
       "  degrade-storage       inject a storage backend fault",
       "  recover-storage       repair it",
-      "  disconnect-backend    with --inject-outages: make the backend unreachable",
-      "  reconnect-backend     with --inject-outages: make it reachable again",
+      "With --inject-outages:",
+      "  disconnect-backend    make the backend unreachable",
+      "  reconnect-backend     make it reachable again",
+      "With --inject-deletions:",
+      "  delete-on-backend <volume-id>   delete a volume that this run has created",
+      "With --inject-data-path-cuts:",
+      "  cut-data-path         cut the node off from the data of its volumes",
+      "  restore-data-path     connect it again",
       "It must exit with 0 once the driver can see the change.",
       "During an outage, it must exit as soon as the storage has changed."
     })
@@ -69,6 +78,25 @@ final class DriverConformanceCommand implements Callable<Integer> {
   private boolean injectsOutages;
 
   @Option(
+      names = "--inject-deletions",
+      description =
+          "Also check volumes that are deleted on the backend (KEP-1432 story 1). The --inject"
+              + " command must support that. It never gets a --volume-id to delete.")
+  private boolean injectsDeletions;
+
+  @Option(
+      names = "--inject-data-path-cuts",
+      description =
+          "Also check a node that loses its data path (KEP-1432 story 2). The --inject command"
+              + " must support that.")
+  private boolean injectsDataPathCuts;
+
+  @Option(
+      names = "--without-faults",
+      description = "Accept a run without --inject, which checks no fault.")
+  private boolean isWithoutFaults;
+
+  @Option(
       names = "--fail-on-warnings",
       description =
           "Exit with 1 after a warning. Use it if --inject breaks each volume independently.")
@@ -81,6 +109,23 @@ final class DriverConformanceCommand implements Callable<Integer> {
   private @Nullable Path volumeParameters;
 
   @Option(
+      names = "--block-volumes",
+      description = "Create raw block volumes instead of volumes with a file system.")
+  private boolean blockVolumes;
+
+  @Option(
+      names = "--volume-capacity",
+      paramLabel = "<bytes>",
+      description = "The capacity of new volumes in bytes, such as 10737418240 for 10 GiB.")
+  private @Nullable Long volumeCapacity;
+
+  @Option(
+      names = "--topology",
+      paramLabel = "<key>=<value>",
+      description = "A topology segment from which new volumes must be accessible. Repeatable.")
+  private Map<String, String> topology = Map.of();
+
+  @Option(
       names = "--volume-id",
       paramLabel = "<id>",
       description = "An existing healthy volume to use instead of new ones; three are enough.")
@@ -88,13 +133,13 @@ final class DriverConformanceCommand implements Callable<Integer> {
 
   @Option(
       names = "--volume-conditions",
-      description = "Also check the legacy VolumeCondition of CSI v1.12.")
+      description = "Require and check the legacy VolumeCondition, even beside the health RPCs.")
   private boolean volumeConditions;
 
   @Option(
       names = "--volume-path",
       paramLabel = "<id>=<path>",
-      description = "With --volume-conditions: where a --volume-id is published on the node.")
+      description = "For the legacy rules: where a --volume-id is published on the node.")
   private Map<String, String> volumePaths = Map.of();
 
   @Option(
@@ -134,12 +179,11 @@ final class DriverConformanceCommand implements Callable<Integer> {
     try (UnixChannel channel = dial()) {
       DriverConformance conformance = configure(channel);
       DriverProbe.Driver driver = new DriverProbe(channel, timeout()).probe();
-      String legacyNote =
-          volumeConditions
-              ? "It is checked against CSI v1.12."
-              : "It is not checked here. Add --volume-conditions to check it.";
-      err.println(driver.describe(legacyNote, /* noHealthNote= */ "most rules will be skipped."));
-      Summary summary = runRules(conformance, driver, out);
+      err.println(
+          driver.describe(
+              /* legacyNote= */ "It is checked against CSI v1.12.",
+              /* noHealthNote= */ "its health cannot be checked."));
+      Summary summary = runRules(conformance, out);
       out.println(summary.text());
       return summary.exitCode();
     } catch (IOException e) {
@@ -152,14 +196,21 @@ final class DriverConformanceCommand implements Callable<Integer> {
 
   /** Creates the conformance suite that the options describe. */
   private DriverConformance configure(UnixChannel channel) {
-    var conformance = DriverConformance.of(channel.channel()).timeout(timeout()).volumes(volumeIds);
+    var conformance =
+        DriverConformance.of(channel.channel())
+            .timeout(timeout())
+            .volumes(volumeIds)
+            .volumePaths(volumePaths)
+            .topology(topology);
+    configureFaults(conformance);
     if (volumeConditions) {
-      conformance.volumeConditions().volumePaths(volumePaths);
+      conformance.volumeConditions();
     }
-    if (inject != null) {
-      conformance.faults(new FaultCommand(inject, injectsOutages, timeout()));
-    } else if (injectsOutages) {
-      throw new IllegalArgumentException("--inject-outages needs a command: add --inject");
+    if (blockVolumes) {
+      conformance.blockVolumes();
+    }
+    if (volumeCapacity != null) {
+      conformance.volumeCapacity(volumeCapacity);
     }
     if (volumeParameters != null) {
       conformance.volumeParameters(YamlFile.readMap("volume parameters", volumeParameters));
@@ -170,26 +221,44 @@ final class DriverConformanceCommand implements Callable<Integer> {
     return conformance;
   }
 
+  private void configureFaults(DriverConformance conformance) {
+    List<Extra> extras = enabledExtras();
+    if (inject == null && !extras.isEmpty()) {
+      throw new IllegalArgumentException(
+          extras.getFirst().option + " needs a command: add --inject");
+    }
+    if (inject != null && isWithoutFaults) {
+      throw new IllegalArgumentException("--without-faults contradicts --inject: leave out one");
+    }
+    if (inject != null) {
+      conformance.faults(new FaultCommand(inject, Set.copyOf(extras), timeout()));
+    } else if (isWithoutFaults) {
+      conformance.withoutFaults();
+    }
+  }
+
+  private List<Extra> enabledExtras() {
+    var extras = new ArrayList<Extra>();
+    if (injectsOutages) {
+      extras.add(Extra.OUTAGES);
+    }
+    if (injectsDeletions) {
+      extras.add(Extra.DELETIONS);
+    }
+    if (injectsDataPathCuts) {
+      extras.add(Extra.DATA_PATH_CUTS);
+    }
+    return extras;
+  }
+
   /** Checks the rules, and prints each result as soon as it is known. */
-  private Summary runRules(
-      DriverConformance conformance, DriverProbe.Driver driver, PrintWriter out) {
+  private Summary runRules(DriverConformance conformance, PrintWriter out) {
     List<RuleResult> results =
         conformance.run(result -> {
           out.println(result);
           out.flush();
         });
-    return new Summary(results, failsOnWarnings, uncheckedHealthNote(driver));
-  }
-
-  /** Returns a sentence for the summary if no rule checks the driver's health; empty otherwise. */
-  private String uncheckedHealthNote(DriverProbe.Driver driver) {
-    if (!driver.healthRpcs().isEmpty()) {
-      return "";
-    }
-    if (!driver.hasLegacyConditions()) {
-      return "Its health was not checked.";
-    }
-    return volumeConditions ? "" : "Its health was not checked: add --volume-conditions.";
+    return new Summary(results, failsOnWarnings);
   }
 
   UnixChannel dial() {

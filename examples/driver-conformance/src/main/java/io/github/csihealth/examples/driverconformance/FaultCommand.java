@@ -6,17 +6,29 @@ import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Injects and repairs faults by running a shell command.
  *
- * @param supportsOutages whether the command accepts {@code disconnect-backend} and {@code
- *     reconnect-backend}. The user must declare this, because a script may exit with 0 for an
- *     argument that it does not know
+ * @param extras the optional actions that the user has enabled. Each needs its own option, because
+ *     a script may exit with 0 for an action that it does not know
  */
-record FaultCommand(String command, boolean supportsOutages, Duration timeout)
-    implements FaultInjector {
+record FaultCommand(String command, Set<Extra> extras, Duration timeout) implements FaultInjector {
+
+  /** A kind of fault that the command is run for only if the user passes its option. */
+  enum Extra {
+    OUTAGES("--inject-outages"),
+    DELETIONS("--inject-deletions"),
+    DATA_PATH_CUTS("--inject-data-path-cuts");
+
+    final String option;
+
+    Extra(String option) {
+      this.option = option;
+    }
+  }
 
   FaultCommand {
     if (System.getProperty("os.name").startsWith("Windows")) {
@@ -47,15 +59,36 @@ record FaultCommand(String command, boolean supportsOutages, Duration timeout)
 
   @Override
   public void disconnectBackend() throws IOException, InterruptedException {
-    if (!supportsOutages) {
-      throw new UnsupportedOperationException("--inject-outages is not set");
-    }
+    require(Extra.OUTAGES);
     run("disconnect-backend");
   }
 
   @Override
   public void reconnectBackend() throws IOException, InterruptedException {
     run("reconnect-backend");
+  }
+
+  @Override
+  public void deleteOnBackend(String volumeId) throws IOException, InterruptedException {
+    require(Extra.DELETIONS);
+    run("delete-on-backend", volumeId);
+  }
+
+  @Override
+  public void cutDataPath() throws IOException, InterruptedException {
+    require(Extra.DATA_PATH_CUTS);
+    run("cut-data-path");
+  }
+
+  @Override
+  public void restoreDataPath() throws IOException, InterruptedException {
+    run("restore-data-path");
+  }
+
+  private void require(Extra extra) {
+    if (!extras.contains(extra)) {
+      throw new UnsupportedOperationException(extra.option + " is not set");
+    }
   }
 
   private void run(String... arguments) throws IOException, InterruptedException {

@@ -6,16 +6,14 @@ import static java.util.stream.Collectors.groupingBy;
 import io.github.csihealth.testkit.conformance.RuleResult;
 import io.github.csihealth.testkit.conformance.Verdict;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * The overall result of a conformance run: its last line of output, and its exit code.
- *
- * @param note a sentence that ends the line, or an empty string
- */
-record Summary(List<RuleResult> results, boolean failsOnWarnings, String note) {
+/** The overall result of a conformance run: its last line of output, and its exit code. */
+record Summary(List<RuleResult> results, boolean failsOnWarnings) {
 
   /** The exit code if some rules could not be checked, or if the driver is unreachable. */
   static final int EXIT_INCOMPLETE = 3;
@@ -38,27 +36,59 @@ record Summary(List<RuleResult> results, boolean failsOnWarnings, String note) {
     return outcome().exitCode;
   }
 
-  /** Returns a line such as {@code The driver conforms: of 9 rules, 7 passed, 2 not enabled.} */
+  /**
+   * Returns a line such as {@code The driver conforms: of 9 rules, 7 passed, 2 not enabled.} The
+   * line goes on with what the driver's users must set, and with the stories that were not checked.
+   */
   String text() {
     Map<Verdict, Long> counts =
         results.stream().collect(groupingBy(RuleResult::verdict, TreeMap::new, counting()));
     var parts = new ArrayList<String>();
     counts.forEach((verdict, count) -> parts.add(count + " " + label(verdict)));
-    String text =
+    var sentences = new LinkedHashSet<String>();
+    sentences.add(
         "%s: of %s rules, %s."
-            .formatted(outcome().sentence, results.size(), String.join(", ", parts));
-    return note.isEmpty() ? text : text + " " + note;
+            .formatted(outcome().sentence, results.size(), String.join(", ", parts)));
+    for (RuleResult result : results) {
+      if (result.verdict() == Verdict.PASS && !result.detail().isEmpty()) {
+        sentences.add(result.detail());
+      }
+    }
+    describeUncheckedStories().ifPresent(sentences::add);
+    return String.join(" ", sentences);
+  }
+
+  private Optional<String> describeUncheckedStories() {
+    boolean lacksDeletion = isUnchecked("KEP-1432 story 1");
+    boolean lacksDataPath = isUnchecked("KEP-1432 story 2");
+    if (lacksDeletion && lacksDataPath) {
+      return Optional.of(
+          "KEP-1432's stories 1 and 2 were not checked: see --inject-deletions and --inject-data-path-cuts.");
+    }
+    if (lacksDeletion) {
+      return Optional.of("KEP-1432's story 1 was not checked: see --inject-deletions.");
+    }
+    if (lacksDataPath) {
+      return Optional.of("KEP-1432's story 2 was not checked: see --inject-data-path-cuts.");
+    }
+    return Optional.empty();
+  }
+
+  private boolean isUnchecked(String source) {
+    return results.stream()
+        .noneMatch(result -> result.source().equals(source) && result.verdict().isChecked());
   }
 
   private Outcome outcome() {
-    if (has(Verdict.FAIL) || (failsOnWarnings && has(Verdict.WARN))) {
-      return Outcome.FAILED;
+    List<Verdict> failures =
+        results.stream()
+            .map(RuleResult::verdict)
+            .filter(verdict -> verdict.fails(failsOnWarnings))
+            .toList();
+    if (failures.isEmpty()) {
+      return Outcome.CONFORMS;
     }
-    return has(Verdict.INCONCLUSIVE) ? Outcome.INCOMPLETE : Outcome.CONFORMS;
-  }
-
-  private boolean has(Verdict verdict) {
-    return results.stream().anyMatch(result -> result.verdict() == verdict);
+    return failures.stream().anyMatch(Verdict::isChecked) ? Outcome.FAILED : Outcome.INCOMPLETE;
   }
 
   private static String label(Verdict verdict) {

@@ -11,11 +11,14 @@ import static org.assertj.core.api.Assertions.contentOf;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
+import io.github.csihealth.csi.v1.CreateVolumeResponse;
 import io.github.csihealth.csi.v1.GetPluginInfoResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeServiceCapability;
 import io.github.csihealth.csi.v1.StorageHealthErrorType;
+import io.github.csihealth.csi.v1.Volume;
 import io.github.csihealth.testkit.driver.CsiMethods;
+import io.github.csihealth.testkit.driver.DriverFault;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.Status;
 import java.io.IOException;
@@ -35,6 +38,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * {@code --inject} takes a shell command, to which arguments such as {@code degrade} are appended.
@@ -117,14 +122,77 @@ class DriverConformanceCommandTest {
         .contains(
             "NOT ENABLED   NodeGetStorageHealth hides no fault",
             "add --inject-outages",
-            ", 2 not enabled.");
-    assertThat(log).content().doesNotContain("backend");
+            ", 3 not enabled. KEP-1432's stories 1 and 2 were not checked");
+    assertThat(log).content().doesNotContain("backend", "data-path");
 
     assertThat(console.run(endpoint, inject, "--inject-outages")).isZero();
     assertThat(console.out()).contains("PASS          NodeGetStorageHealth hides no fault");
-    assertThat(console.run(endpoint, "--inject-outages"))
-        .as("without --inject")
-        .isEqualTo(EXIT_USAGE);
+    assertThat(log).content().doesNotContain("data-path");
+
+    assertThat(console.run(endpoint, inject, "--inject-data-path-cuts")).isZero();
+    assertThat(console.out())
+        .contains("PASS          NodeGetStorageHealth reports STORAGE_UNREACHABLE")
+        .endsWith("story 1 was not checked: see --inject-deletions.\n");
+  }
+
+  @Test
+  @EnabledOnOs(
+      value = {OS.LINUX, OS.MAC},
+      disabledReason = "--inject runs /bin/sh")
+  void aScriptDeletesOnlyOnRequestAndNeverAGivenVolume(@TempDir Path temp) throws IOException {
+    Path log = Files.createFile(temp.resolve("log"));
+    // Only deletions succeed, so that the other rules end at once.
+    String inject = "--inject=f() { [ $1 = delete-on-backend ] && echo $2 >> '" + log + "'; }; f";
+    driver
+        .controllerCapabilities(RPC.Type.CREATE_DELETE_VOLUME, RPC.Type.GET_VOLUME_HEALTH)
+        .nodeCapabilities(/* none */ )
+        .healthy("new")
+        .answer(
+            ControllerGrpc.getCreateVolumeMethod(),
+            request ->
+                CreateVolumeResponse.newBuilder()
+                    .setVolume(Volume.newBuilder().setVolumeId("new"))
+                    .build())
+        .fail(
+            CsiMethods.GET_VOLUME_HEALTH,
+            DriverFault.status(Status.NOT_FOUND),
+            request -> !contentOf(log.toFile()).isEmpty());
+
+    console.run(endpoint, inject);
+    console.run(endpoint, inject, "--inject-deletions", "--volume-id=a");
+    assertThat(log).isEmptyFile();
+
+    console.run(endpoint, inject, "--inject-deletions");
+    assertThat(log).hasContent("new");
+    assertThat(console.out().lines().toList().getLast())
+        .contains("--central-controller", "story 2 was not checked");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--inject-outages", "--inject-deletions", "--inject-data-path-cuts"})
+  void anExtraFaultNeedsACommand(String option) {
+    assertThat(console.run(endpoint, option)).isEqualTo(EXIT_USAGE);
+    assertThat(console.err()).startsWith(option + " needs a command");
+  }
+
+  @Test
+  void aRunWithoutFaultsPassesOnRequest() {
+    assertThat(console.run(endpoint, "--volume-id=a", "--without-faults")).isZero();
+    assertThat(console.run(endpoint, "--without-faults", "--inject=true")).isEqualTo(EXIT_USAGE);
+  }
+
+  @Test
+  void newVolumesGetTheirModeCapacityAndTopology() {
+    driver.controllerCapabilities(RPC.Type.CREATE_DELETE_VOLUME, RPC.Type.GET_VOLUME_HEALTH);
+
+    console.run(endpoint, "--block-volumes", "--volume-capacity=10737418240", "--topology=zone=a");
+
+    var request = driver.requests(ControllerGrpc.getCreateVolumeMethod()).get(0);
+    assertThat(request.getVolumeCapabilities(0).hasBlock()).isTrue();
+    assertThat(request.getCapacityRange().getRequiredBytes()).isEqualTo(10737418240L);
+    assertThat(request.getAccessibilityRequirements().getRequisite(0).getSegmentsMap())
+        .isEqualTo(Map.of("zone", "a"));
+    assertThat(console.run(endpoint, "--volume-capacity=0")).isEqualTo(EXIT_USAGE);
   }
 
   /** Returns the storage health after the logged arguments of the --inject command. */
@@ -134,6 +202,12 @@ class DriverConformanceCommandTest {
       throw Status.UNAVAILABLE.asRuntimeException();
     }
     var response = NodeGetStorageHealthResponse.newBuilder();
+    if (verbs.endsWith("cut-data-path\n")) {
+      response
+          .addBackendHealthBuilder()
+          .setStatus(StorageHealthErrorType.STORAGE_UNREACHABLE)
+          .setReason("AllPathsLost");
+    }
     if (verbs.lastIndexOf("degrade") > verbs.lastIndexOf("recover")) {
       response
           .addBackendHealthBuilder()
@@ -197,43 +271,11 @@ class DriverConformanceCommandTest {
   }
 
   @Test
-  void aDriverWithoutHealthCallsPassesWithANote() {
+  void aDriverWithoutHealthCallsDoesNotPass() {
     offerNoCapabilities();
-    assertThat(console.run(endpoint)).isZero();
+    assertThat(console.run(endpoint, "--without-faults")).isEqualTo(EXIT_INCOMPLETE);
     assertThat(console.err()).contains("offers no health calls").hasLineCount(1);
-    assertThat(console.out()).doesNotContain("INCONCLUSIVE", "FAIL", "WARN");
-  }
-
-  @Test
-  void aLegacyDriverPassesWithANoteOnWhatIsNotChecked() {
-    playLegacyDriver();
-    assertThat(console.run(endpoint)).isZero();
-    assertThat(console.err()).contains("VolumeCondition. It is not checked").hasLineCount(1);
-    assertThat(console.out()).doesNotContain("INCONCLUSIVE", "FAIL", "WARN");
-  }
-
-  @Test
-  void theSummarySaysThatLegacyHealthWasNotChecked() {
-    playLegacyDriver();
-    assertThat(console.run(endpoint)).isZero();
-    assertThat(console.out()).endsWith(". Its health was not checked: add --volume-conditions.\n");
-  }
-
-  @Test
-  void theSummarySaysThatADriverHasNoHealthToCheck() {
-    offerNoCapabilities();
-    assertThat(console.run(endpoint, "--volume-conditions")).isZero();
-    assertThat(console.out()).endsWith(". Its health was not checked.\n");
-  }
-
-  @Test
-  void theSummaryHasNoNoteIfHealthWasChecked() {
-    console.run(endpoint, "--volume-id=a");
-    assertThat(console.out()).doesNotContain("Its health was not checked");
-
-    playLegacyDriver();
-    console.run(endpoint, "--volume-id=a", "--volume-conditions");
-    assertThat(console.out()).doesNotContain("Its health was not checked");
+    assertThat(console.out()).contains("its health was not checked", "The check is incomplete");
   }
 
   @Test
@@ -343,10 +385,10 @@ class DriverConformanceCommandTest {
   }
 
   @Test
-  void volumeConditionsAreCheckedOnRequest() {
+  void volumeConditionsAreCheckedWithoutAnOption() {
     playLegacyDriver();
     driver.fail(CsiMethods.LIST_VOLUMES, Status.INTERNAL);
-    assertThat(console.run(endpoint, "--volume-conditions", "--volume-id=a", "--volume-path=a=/a"))
+    assertThat(console.run(endpoint, "--volume-id=a", "--volume-path=a=/a"))
         .isEqualTo(EXIT_VIOLATION);
     assertThat(console.err()).contains("checked against CSI v1.12");
     assertThat(console.out())

@@ -43,10 +43,12 @@ class FolderDriverIT {
               "target/driver-conformance.jar",
               "--endpoint=unix://" + socket,
               "--inject=sh " + faults + " " + volumes,
-              "--inject-outages");
+              "--inject-outages",
+              "--inject-deletions",
+              "--inject-data-path-cuts");
       String output = new String(command.getInputStream().readAllBytes());
       assertThat(command.waitFor()).as(output).isZero();
-      assertThat(output).doesNotContain("SKIPPED", "WARN", "NOT ENABLED");
+      assertThat(output).doesNotContain("SKIPPED", "WARN", "NOT ENABLED", "not checked");
     } finally {
       driver.destroyForcibly().onExit().join();
     }

@@ -44,7 +44,7 @@ public final class FolderDriver {
         HealthService.on(Executors.newCachedThreadPool())
             .volumes(files::ofVolume)
             .list(files::ofAllVolumes)
-            .nodeVolumes(files::ofVolume)
+            .nodeVolumes(files::ofVolumeOnNode)
             .storage(files::ofStorage);
     return UnixServer.builder(endpoint)
         .service(new IdentityService())

@@ -32,7 +32,8 @@ import java.util.function.Function;
  *
  * <p>The file {@code health} next to the volume folders holds the conditions of the storage
  * backend, such as {@code STORAGE_DEGRADED PathLost 1 of 2 paths is lost}. Without these files,
- * everything is healthy.
+ * everything is healthy. With {@code STORAGE_UNREACHABLE} in that file, the node has lost its data
+ * path, so it also reports each volume as {@code Inaccessible}.
  *
  * <p>If you remove the folder of a volume that the driver has created, the volume is {@code
  * Inaccessible}. If you move the folder of all volumes away, the storage is {@code
@@ -48,6 +49,13 @@ final class HealthFiles {
               VolumeHealthStatusType.INACCESSIBLE,
               "VolumeNotFound",
               "the folder of the volume was removed"));
+
+  private static final VolumeHealthReport CUT_OFF =
+      VolumeHealthReport.of(
+          new VolumeHealthCondition(
+              VolumeHealthStatusType.INACCESSIBLE,
+              "StorageUnreachable",
+              "this node cannot reach the storage"));
 
   private static final StorageHealthReport UNREACHABLE =
       StorageHealthReport.of(
@@ -94,6 +102,15 @@ final class HealthFiles {
     return Optional.empty();
   }
 
+  /** Returns the health of one volume, with an added fault if the node has lost its data path. */
+  Optional<VolumeHealthReport> ofVolumeOnNode(HealthRequest request) throws IOException {
+    Optional<VolumeHealthReport> health = ofVolume(request);
+    if (readStorageHealth().has(StorageHealthStatusType.STORAGE_UNREACHABLE)) {
+      return health.map(report -> VolumeHealthReport.combine(List.of(report, CUT_OFF)));
+    }
+    return health;
+  }
+
   Map<String, VolumeHealthReport> ofAllVolumes(HealthRequest request) throws IOException {
     var reports = new HashMap<String, VolumeHealthReport>();
     for (Path folder : volumes.all()) {
@@ -125,6 +142,10 @@ final class HealthFiles {
     if (!volumes.isReachable()) {
       return UNREACHABLE; // An exception would leave the CSINode healthy.
     }
+    return readStorageHealth();
+  }
+
+  private StorageHealthReport readStorageHealth() throws IOException {
     return StorageHealthReport.of(readConditions(volumes.root(), Line::toStorageCondition));
   }
 

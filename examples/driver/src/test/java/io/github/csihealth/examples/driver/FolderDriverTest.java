@@ -1,5 +1,7 @@
 package io.github.csihealth.examples.driver;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.github.csihealth.testkit.conformance.DriverConformance;
 import io.github.csihealth.testkit.conformance.DriverConformanceTest;
 import io.github.csihealth.testkit.conformance.FaultInjector;
@@ -58,6 +60,22 @@ class FolderDriverTest extends DriverConformanceTest {
               @Override
               public void reconnectBackend() throws IOException {
                 volumes = Files.move(volumes, fixture.volumes());
+              }
+
+              @Override
+              public void deleteOnBackend(String volumeId) throws IOException {
+                MoreFiles.deleteRecursively(
+                    volumes.resolve(volumeId), RecursiveDeleteOption.ALLOW_INSECURE);
+              }
+
+              @Override
+              public void cutDataPath() throws IOException {
+                Files.writeString(volumes.resolve("health"), "STORAGE_UNREACHABLE PathLost 2 of 2");
+              }
+
+              @Override
+              public void restoreDataPath() throws IOException {
+                recoverStorage();
               }
             });
   }
