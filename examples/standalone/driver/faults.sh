@@ -4,7 +4,12 @@ if [ -e disks.away ]; then disks=disks.away; fi # Health can also change during 
 case $1 in
   degrade) echo "$2=rebuilding" >>"$disks" ;;
   recover) echo "$2=online" >>"$disks" ;;
+  degrade-storage) touch path-degraded ;;
+  recover-storage) rm -f path-degraded ;;
   disconnect-backend) mv disks.properties disks.away ;;
   reconnect-backend) mv disks.away disks.properties ;;
-  *) echo "faults.sh: unknown action $1" >&2 && exit 2 ;;
+  delete-on-backend) grep -v "^$2=" "$disks" >disks.next && mv disks.next "$disks" ;;
+  cut-data-path) touch path-down ;;
+  restore-data-path) rm -f path-down ;;
+  *) echo "faults.sh: ignoring the unknown action $1" >&2 ;;
 esac

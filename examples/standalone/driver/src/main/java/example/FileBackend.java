@@ -10,13 +10,15 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Stream;
 
 /** Replace this with your storage API. It reads lines such as "disk-1=offline" from a file. */
-record FileBackend(Path file) implements DiskDriver.Backend {
+record FileBackend(Path file) implements DiskDriver.Backend, NodePlugin.DataPath {
 
   @Override
   public Map<String, VolumeHealthReport> disks() {
@@ -44,6 +46,34 @@ record FileBackend(Path file) implements DiskDriver.Backend {
   @Override
   public Optional<VolumeHealthReport> disk(String id) {
     return Optional.ofNullable(disks().get(id));
+  }
+
+  @Override
+  public synchronized void create(String id) throws IOException {
+    if (disk(id).isEmpty()) {
+      replaceLines(id, Stream.of(id + "=online"));
+    }
+  }
+
+  @Override
+  public synchronized void delete(String id) throws IOException {
+    replaceLines(id, Stream.empty());
+  }
+
+  /** Replaces the lines of one disk. It swaps the whole file, so that no reader sees a part. */
+  private void replaceLines(String id, Stream<String> lines) throws IOException {
+    var others = Files.readAllLines(file).stream().filter(line -> !line.startsWith(id + "="));
+    Path next = Files.write(file.resolveSibling("disks.next"), Stream.concat(others, lines).toList());
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /** The data path is up, unless a file "path-down" or "path-degraded" is beside the disks. */
+  @Override
+  public State state() {
+    if (Files.exists(file.resolveSibling("path-down"))) {
+      return State.DOWN;
+    }
+    return Files.exists(file.resolveSibling("path-degraded")) ? State.DEGRADED : State.UP;
   }
 
   private static VolumeHealthReport report(String state) {

@@ -65,6 +65,16 @@ class DiskInventoryTest {
       duringLookup.run();
       return Optional.ofNullable(disks.get(id));
     }
+
+    @Override
+    public void create(String id) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void delete(String id) {
+      throw new UnsupportedOperationException();
+    }
   }
 
   @Test
@@ -121,7 +131,7 @@ class DiskInventoryTest {
             .volumes(request -> driver.healthOf(request.volumeId()))
             .list(new BackgroundScan(driver::healthOfAll, scanner));
     var endpoint = UnixEndpoint.parse(folder.resolve("csi.sock").toString());
-    try (var server = DiskDriver.serve(endpoint, health);
+    try (var server = driver.serve(endpoint, health);
         var socket = UnixChannel.dial(endpoint)) {
       var poller = HealthPoller.on(socket.channel());
       for (VolumeHealthReport report : List.of(OFFLINE, HEALTHY)) {
