@@ -225,16 +225,6 @@ class BrokenDriversTest {
 
   /** {@link StoriesTest} has the other ways to fail these rules. */
   private static void addUnderstatedStories(List<Broken> drivers) {
-    Map<HealthCall, String> rules =
-        Map.of(
-            HealthCall.GET,
-            Rules.SHOWS_A_DELETION,
-            HealthCall.LIST,
-            Rules.SHOWS_A_DELETION,
-            HealthCall.NODE,
-            "reports INACCESSIBLE while the node's data path is cut",
-            HealthCall.STORAGE,
-            "reports STORAGE_UNREACHABLE while the node's data path is cut");
     for (HealthCall call : HealthCall.values()) {
       int degraded =
           call == HealthCall.STORAGE
@@ -245,7 +235,7 @@ class BrokenDriversTest {
               call + " calls every fault degraded",
               reportingEach(
                   call, entry -> List.of(entry.toBuilder().setStatusValue(degraded).build())),
-              call + " " + rules.get(call)));
+              rulesOf(call, storyRuleOf(call))));
     }
   }
 
@@ -526,6 +516,7 @@ class BrokenDriversTest {
               rulesOf(
                   call,
                   fault,
+                  storyRuleOf(call),
                   REPORTS_AN_EARLIER_FAULT,
                   FOLLOWS_CHANGES,
                   KEEPS_VOLUMES_APART,
@@ -539,6 +530,7 @@ class BrokenDriversTest {
             rulesOf(
                 HealthCall.STORAGE,
                 fault,
+                storyRuleOf(HealthCall.STORAGE),
                 REPORTS_AN_EARLIER_FAULT,
                 FOLLOWS_CHANGES,
                 SURVIVES_AN_OUTAGE,
@@ -553,17 +545,18 @@ class BrokenDriversTest {
   private static void addMissedRecoveries(List<Broken> drivers) {
     String recovery = "reports no conditions after a recovery";
     for (HealthCall call : List.of(HealthCall.GET, HealthCall.NODE)) {
+      var rules =
+          new ArrayList<>(
+              List.of(
+                  recovery, FOLLOWS_CHANGES, KEEPS_VOLUMES_APART, SURVIVES_AN_OUTAGE, CATCHES_UP));
+      if (call == HealthCall.NODE) {
+        rules.add(storyRuleOf(call)); // A cut data path is restored, unlike a deleted volume.
+      }
       drivers.add(
           new Broken(
                   call + " does not forget",
                   keepingFaults(call),
-                  rulesOf(
-                      call,
-                      recovery,
-                      FOLLOWS_CHANGES,
-                      KEEPS_VOLUMES_APART,
-                      SURVIVES_AN_OUTAGE,
-                      CATCHES_UP))
+                  rulesOf(call, rules.toArray(String[]::new)))
               // Only the node's rule is ambiguous: for Get, the list shows the true health.
               .withAmbiguous("NodeGetVolumeHealth " + KEEPS_VOLUMES_APART));
     }
@@ -573,6 +566,14 @@ class BrokenDriversTest {
             "NodeGetStorageHealth does not forget",
             keepingFaults(HealthCall.STORAGE),
             rulesOf(HealthCall.STORAGE, recovery)));
+  }
+
+  private static String storyRuleOf(HealthCall call) {
+    return switch (call) {
+      case GET, LIST -> Rules.SHOWS_A_DELETION;
+      case NODE -> "reports INACCESSIBLE while the node's data path is cut";
+      case STORAGE -> "reports STORAGE_UNREACHABLE while the node's data path is cut";
+    };
   }
 
   private static String[] rulesOf(HealthCall call, String... rules) {
