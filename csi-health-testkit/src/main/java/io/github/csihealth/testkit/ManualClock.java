@@ -39,7 +39,7 @@ public final class ManualClock extends Clock {
   private final PriorityQueue<ManualScheduler.Task<?>> tasks = new PriorityQueue<>();
 
   /** The exceptions that nobody has read from the futures of their tasks, oldest first. */
-  private final Map<Future<?>, Throwable> unreadFailures = new LinkedHashMap<>();
+  private final Map<ManualScheduler.Task<?>, Throwable> unreadFailures = new LinkedHashMap<>();
 
   private boolean keepsFailuresInFutures;
 
@@ -188,11 +188,11 @@ public final class ManualClock extends Clock {
     tasks.add(task);
   }
 
-  synchronized void recordFailure(Future<?> task, Throwable failure) {
+  synchronized void recordFailure(ManualScheduler.Task<?> task, Throwable failure) {
     unreadFailures.put(task, failure);
   }
 
-  synchronized void markFailureAsRead(Future<?> task) {
+  synchronized void markFailureAsRead(ManualScheduler.Task<?> task) {
     unreadFailures.remove(task);
   }
 

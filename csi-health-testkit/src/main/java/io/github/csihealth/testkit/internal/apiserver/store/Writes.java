@@ -40,8 +40,6 @@ public final class Writes {
   private static final String STATUS = WriteTarget.STATUS;
   private static final String DELETION_TIME = "deletionTimestamp";
 
-  private static final Consumer<ObjectNode> NO_CHECK = _ -> {};
-
   private static final int GENERATED_SUFFIX_LENGTH = 5;
 
   /** The built-in API groups whose objects count the changes of their spec in a generation. */
@@ -104,7 +102,7 @@ public final class Writes {
    * dropped.
    */
   public ObjectNode createAsGiven(JsonNode given) {
-    return createAsGiven(given, NO_CHECK);
+    return createAsGiven(given, /* check= */ _ -> {});
   }
 
   /**
@@ -182,7 +180,7 @@ public final class Writes {
           new ManagedFields(target, version).recordUpdate(old, replacement);
           return replacement;
         },
-        NO_CHECK);
+        /* check= */ _ -> {});
   }
 
   /**
@@ -191,7 +189,7 @@ public final class Writes {
    * @param patch returns a patched copy
    */
   public ObjectNode patch(WriteTarget target, UnaryOperator<JsonNode> patch) {
-    return patch(target, patch, NO_CHECK);
+    return patch(target, patch, /* check= */ _ -> {});
   }
 
   /**
@@ -240,7 +238,7 @@ public final class Writes {
         checkAndSetName(key, created);
         return new Applied(create(key.type(), key.namespace(), created), /* isCreated= */ true);
       }
-      return new Applied(update(target, merge, NO_CHECK), /* isCreated= */ false);
+      return new Applied(update(target, merge, /* check= */ _ -> {}), /* isCreated= */ false);
     });
   }
 
