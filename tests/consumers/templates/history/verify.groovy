@@ -4,8 +4,8 @@ assert reportOf('ReplacementTest').contains('Tests run: 1, Failures: 0, Errors: 
 assert reportOf('IdleReplacementTest').contains('does not fulfill condition for label "replaced"')
 assert reportOf('CrashingReplacementTest') =~ /IllegalStateException: planted/
 
-String hasty = reportOf('HastyReplacementTest')
-assert hasty.contains('of PVC shop/data-db-')
-String steps = (hasty =~ /(?s)failed after the following actions: \[(.*?)\]\s+final state/)[0][1]
-assert steps.strip().readLines().size() <= 5
+assert reportOf('HastyReplacementTest').contains('of PVC shop/data-db-')
+String log = new File(basedir, 'build.log').text
+String steps = (log =~ /(?s)Shrunk Sample \(\d+ steps\)\s+-+\s+history:(.*?)Original Sample/)[0][1]
+assert steps.split(', ').size() <= 5
 true
