@@ -260,8 +260,8 @@ public final class FakeCluster implements AutoCloseable {
    * volume is still about to be destroyed when the test ends, {@link #close} throws.
    *
    * @throws IllegalStateException if the cluster cannot tell, because {@link #bindNewClaims} is not
-   *     enabled, or because the retention policy of a StatefulSet has applied before {@link
-   *     #runStatefulSets} was enabled
+   *     enabled, because a deleted PVC names a PV that never existed, or because the retention
+   *     policy of a StatefulSet has applied before {@link #runStatefulSets} was enabled
    */
   public List<String> destroyedVolumes() {
     checkState(

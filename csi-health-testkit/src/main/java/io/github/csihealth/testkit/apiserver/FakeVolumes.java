@@ -14,11 +14,14 @@ import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
 import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Provisions and reclaims the volumes of a {@link FakeCluster}. {@link #sync} and the methods that
@@ -41,6 +44,12 @@ final class FakeVolumes {
   /** The PVCs that were removed since the last {@link #sync}. Any PV may have referred to them. */
   private final List<ObjectNode> removedClaims = new ArrayList<>();
 
+  /** The names of all PVs that have ever existed. */
+  private final Set<String> knownVolumes = new HashSet<>();
+
+  /** A removed PVC that was Bound to a PV which the test never created. */
+  private volatile @Nullable ObjectNode claimWithoutVolume;
+
   private volatile boolean provisionsLocalVolumes;
 
   FakeVolumes(InMemoryApiServer server, FakeNodes nodes) {
@@ -54,7 +63,21 @@ final class FakeVolumes {
     provisionsLocalVolumes = true;
   }
 
+  /**
+   * Describes the destroyed PVs.
+   *
+   * @throws IllegalStateException if the fate of a volume is unknown, because it has no PV
+   */
   List<String> destroyed() {
+    ObjectNode claim = claimWithoutVolume;
+    if (claim != null) {
+      throw new IllegalStateException(
+          "PVC %s/%s was deleted, but its PersistentVolume %s never existed, so the cluster cannot tell whether the volume is destroyed. Create the PersistentVolume too, or create both with boundClaim"
+              .formatted(
+                  Json.metadata(claim, "namespace"),
+                  Json.metadata(claim, "name"),
+                  volumeNameOf(claim)));
+    }
     return List.copyOf(destroyed.values());
   }
 
@@ -69,7 +92,15 @@ final class FakeVolumes {
   }
 
   private Optional<ObjectNode> volumeOf(ObjectNode claim) {
-    return server.storedObject(VOLUMES, NO_NAMESPACE, claim.at("/spec/volumeName").asText());
+    return server.storedObject(VOLUMES, NO_NAMESPACE, volumeNameOf(claim));
+  }
+
+  private static String volumeNameOf(ObjectNode claim) {
+    return claim.at("/spec/volumeName").asText();
+  }
+
+  private static boolean isBound(ObjectNode claim) {
+    return claim.at("/status/phase").asText().equals("Bound") && !volumeNameOf(claim).isEmpty();
   }
 
   private static boolean hasDeletePolicy(ObjectNode volume) {
@@ -83,10 +114,14 @@ final class FakeVolumes {
       pendingClaims.remove(change.key());
       if (change.isDeletion()) {
         removedClaims.add(change.after());
+        if (isBound(change.after()) && !knownVolumes.contains(volumeNameOf(change.after()))) {
+          claimWithoutVolume = change.after();
+        }
       } else if (isPending(change.after())) {
         pendingClaims.put(change.key(), change.after());
       }
     } else if (resource.equals(VOLUMES)) {
+      knownVolumes.add(change.key().name());
       if (change.isDeletion()) {
         changedVolumes.remove(change.key());
       } else {
@@ -96,7 +131,7 @@ final class FakeVolumes {
   }
 
   private static boolean isPending(ObjectNode claim) {
-    return !FakeObjects.isTerminating(claim) && claim.at("/spec/volumeName").asText().isEmpty();
+    return !FakeObjects.isTerminating(claim) && volumeNameOf(claim).isEmpty();
   }
 
   /** Records a PV that has been removed, whoever has deleted it. */
@@ -125,7 +160,7 @@ final class FakeVolumes {
    */
   private void completeBinding(ObjectNode claim) {
     Optional<ObjectNode> volume = volumeOf(claim);
-    if (volume.isEmpty() || !claim.at("/status/phase").asText().equals("Bound")) {
+    if (volume.isEmpty() || !isBound(claim)) {
       return;
     }
     JsonNode reference = volume.get().at("/spec/claimRef");

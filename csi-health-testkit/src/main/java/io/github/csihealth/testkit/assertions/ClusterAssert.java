@@ -24,7 +24,8 @@ public final class ClusterAssert extends AbstractAssert<ClusterAssert, FakeClust
     List<String> destroyed = actual.destroyedVolumes();
     if (!destroyed.isEmpty()) {
       throw failure(
-          "%nExpecting the cluster to have destroyed no volume%nbut these are gone: %s", destroyed);
+          "%nExpecting the cluster to have destroyed no volume%nbut these are gone: %s%nA PersistentVolume must have the reclaim policy Retain from before its PVC is deleted, and must keep it",
+          destroyed);
     }
     return this;
   }

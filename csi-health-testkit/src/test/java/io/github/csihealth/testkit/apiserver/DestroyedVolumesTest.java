@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.internal.VolumeObjects;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.junit.CsiHealthExtension;
 import java.util.List;
@@ -111,6 +113,22 @@ class DestroyedVolumesTest {
         volume,
         json("{'spec': {'persistentVolumeReclaimPolicy': 'Retain'}}"));
     assertThatCode(cluster::close).doesNotThrowAnyException();
+  }
+
+  @Test
+  void theDeletionOfAPvcWhosePvNeverExistedIsAnError() {
+    String lost = server.boundClaim("shop", "lost", FakeCluster.DRIVER, "vol-1").volumeName();
+    server.delete("persistentvolumes", "", lost);
+    server.delete(CLAIMS, "shop", "lost");
+    server.create(
+        new VolumeObjects("shop", "data", "uid-1")
+            .claim("pv-1", "Bound", VolumeHealthStatus.ABSENT)
+            .toString());
+    assertThat(destroyed()).containsExactly("lost");
+
+    rest.delete(Rest.CLAIMS + "/data");
+
+    assertThatThrownBy(this::destroyed).hasMessageContainingAll("shop/data", "pv-1", "boundClaim");
   }
 
   @Test
