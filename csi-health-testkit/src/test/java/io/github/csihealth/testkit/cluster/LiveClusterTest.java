@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.cluster;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.model.Claim;
@@ -129,6 +130,21 @@ class LiveClusterTest {
     assertThatThrownBy(cluster::finishStep)
         .hasMessageContainingAll("shop/data-db-0", "LiveCluster.startMonitor()");
     assertThatThrownBy(other::close).hasMessageContaining("shop/data-db-0");
+  }
+
+  @Test
+  void aPreparationMustKeepAPvcButTheOperatorMayDeleteAll() {
+    var other = new LiveCluster();
+    other.startOperator(_ -> () -> {});
+    for (LiveCluster.Key key : LiveCluster.KEYS) {
+      cluster.server().delete(CLAIMS, key.namespace(), key.name());
+      other.server().delete(CLAIMS, key.namespace(), key.name());
+    }
+    cluster.startOperator(_ -> () -> {});
+
+    assertThatCode(() -> other.report(KEY, FAULT)).doesNotThrowAnyException();
+    other.close();
+    assertThatThrownBy(() -> cluster.report(KEY, FAULT)).hasMessageContaining("shop/data-db-0");
   }
 
   @Test
