@@ -144,6 +144,8 @@ class ServerAssertTest {
         .hasNoEvent("shop", "db", "Replac");
     assertThatThrownBy(() -> assertThat(server).hasEvent("shop", "db", "Replaced"))
         .hasMessageContaining("Events: [Replacing about shop/db: 100%]");
+    assertThatThrownBy(() -> assertThat(server).hasNoEvent("shop", "Replacing", "db"))
+        .hasMessageContaining("in that order");
     assertThatThrownBy(() -> assertThat(server).hasNoEvent("shop", "db", "Replacing"))
         .isInstanceOf(AssertionError.class);
   }
