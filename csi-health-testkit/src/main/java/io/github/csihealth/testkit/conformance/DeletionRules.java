@@ -49,7 +49,7 @@ final class DeletionRules {
     }
     if (watched.lastAwaitedSightings().values().stream().noneMatch(Sighting::isUnusable)) {
       throw passedWithAdvice(
-          "The driver only returns NOT_FOUND for a deleted volume, which CSI allows. Tell its users to run the sidecar with --central-controller if one controller plugin knows all volumes, or the PVC may only turn stale.");
+          "The driver only returns NOT_FOUND for a deleted volume, which CSI allows. Tell its users to run the sidecar with --central-controller if one controller plugin knows all volumes, or the PVC may only turn stale. If the driver should have reported a fault, check that the injector keeps the driver's record of the volume.");
     }
   }
 
