@@ -116,12 +116,13 @@ public final class FakeCluster implements AutoCloseable {
   /**
    * The volumes that the last call of {@link #destroyedVolumes} omitted only for the time being.
    */
-  private volatile List<String> doomedAtLastCheck = List.of();
+  private volatile DoomedVolumes doomedAtLastCheck;
 
   private FakeCluster(InMemoryApiServer server) {
     this.server = server;
     nodes = new FakeNodes(server);
     volumes = new FakeVolumes(server, nodes);
+    doomedAtLastCheck = new DoomedVolumes(server, List.of());
     protection = new ClaimProtection(server);
     garbageCollector = new FakeGarbageCollector(server);
     monitor = new FakeMonitor(server, nodes);
@@ -256,8 +257,10 @@ public final class FakeCluster implements AutoCloseable {
    * <volume> of PVC <namespace>/<name>}. It first runs the controllers until they are idle.
    *
    * <p>A PV is reclaimed if it has the reclaim policy {@code Delete} and its PVC is gone. A PVC
-   * that is still Terminating, because a pod uses it, has not lost its volume yet. But if that
-   * volume is still about to be destroyed when the test ends, {@link #close} throws.
+   * that is still Terminating, because a pod uses it, has not lost its volume yet. But if the last
+   * call of this method has met such a volume, and it is not retained by the end of the test,
+   * {@link #close} throws. Outside of a {@code ClusterHistory}, a PVC that the test has deleted
+   * with {@link InMemoryApiServer#delete} is exempt from that.
    *
    * @throws IllegalStateException if the cluster cannot tell, because {@link #bindNewClaims} is not
    *     enabled, because a deleted PVC names a PV that never existed, or because the retention
@@ -275,7 +278,7 @@ public final class FakeCluster implements AutoCloseable {
     }
     sync();
     runUntilIdle();
-    doomedAtLastCheck = volumes.doomed();
+    doomedAtLastCheck = DoomedVolumes.find(server);
     return volumes.destroyed();
   }
 
@@ -355,8 +358,8 @@ public final class FakeCluster implements AutoCloseable {
    * Stops all controllers. The API server keeps running.
    *
    * @throws IllegalStateException if a controller has failed outside of {@link #sync}, if the
-   *     {@linkplain FakeMonitor monitor} has erased a fault of the test, or if the test has checked
-   *     {@link #destroyedVolumes} and ends with a volume that is about to be destroyed
+   *     {@linkplain FakeMonitor monitor} has erased a fault of the test, or if {@link
+   *     #destroyedVolumes} has omitted a volume that was about to be destroyed
    */
   @Override
   public void close() {
@@ -370,15 +373,7 @@ public final class FakeCluster implements AutoCloseable {
     if (hadMonitor) {
       requireNoErasedFault();
     }
-    requireNoDoomedVolume();
-  }
-
-  private void requireNoDoomedVolume() {
-    List<String> doomed = volumes.doomed().stream().filter(doomedAtLastCheck::contains).toList();
-    checkState(
-        doomed.isEmpty(),
-        "the test has checked for destroyed volumes, but ends while these are about to be destroyed: %s. Their PVCs are deleted and only wait for a pod or a finalizer, and their reclaim policy is Delete. Set it to Retain before deleting the PVC. If the loss is intended, let the PVC disappear before the test ends",
-        doomed);
+    doomedAtLastCheck.requireRescued();
   }
 
   private void requireNoErasedFault() {

@@ -68,13 +68,13 @@ final class FakeGarbageCollector {
       store
           .find(object -> deletedNamespaces.contains(Json.metadata(object, "namespace")))
           .keySet()
-          .forEach(server::delete);
+          .forEach(server::deleteAsController);
       deletedNamespaces.clear();
     }
     while (!candidates.isEmpty()) {
       ObjectKey key = candidates.removeFirst();
       if (store.get(key).filter(object -> hasLostAllOwners(key, object)).isPresent()) {
-        server.delete(key);
+        server.deleteAsController(key);
       }
     }
   }

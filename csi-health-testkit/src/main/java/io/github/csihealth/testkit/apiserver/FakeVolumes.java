@@ -81,21 +81,11 @@ final class FakeVolumes {
     return List.copyOf(destroyed.values());
   }
 
-  /** Describes the PVs that will be destroyed as soon as their Terminating PVCs are gone. */
-  List<String> doomed() {
-    return server.storedObjects(CLAIMS).stream()
-        .filter(FakeObjects::isTerminating)
-        .flatMap(claim -> volumeOf(claim).stream())
-        .filter(FakeVolumes::hasDeletePolicy)
-        .map(FakeVolumes::describe)
-        .toList();
-  }
-
   private Optional<ObjectNode> volumeOf(ObjectNode claim) {
     return server.storedObject(VOLUMES, NO_NAMESPACE, volumeNameOf(claim));
   }
 
-  private static String volumeNameOf(ObjectNode claim) {
+  static String volumeNameOf(ObjectNode claim) {
     return claim.at("/spec/volumeName").asText();
   }
 
@@ -103,7 +93,7 @@ final class FakeVolumes {
     return claim.at("/status/phase").asText().equals("Bound") && !volumeNameOf(claim).isEmpty();
   }
 
-  private static boolean hasDeletePolicy(ObjectNode volume) {
+  static boolean hasDeletePolicy(ObjectNode volume) {
     return volume.at("/spec/persistentVolumeReclaimPolicy").asText().equals("Delete");
   }
 

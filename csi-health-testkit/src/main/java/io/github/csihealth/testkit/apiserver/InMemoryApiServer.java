@@ -47,7 +47,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -151,6 +153,7 @@ public final class InMemoryApiServer implements AutoCloseable {
                 server::exclusively,
                 server::deletions,
                 () -> server.store.exclusively(server.fixtureFaults::erased),
+                server.uidsDeletedByTest::clear,
                 server.router::setUnusualReads));
   }
 
@@ -160,6 +163,7 @@ public final class InMemoryApiServer implements AutoCloseable {
   private final Queue<ApiRequest> requests = new ConcurrentLinkedQueue<>();
   private final Queue<String> rejections = new ConcurrentLinkedQueue<>();
   private final List<Runnable> afterCreateOrDelete = new CopyOnWriteArrayList<>();
+  private final Set<String> uidsDeletedByTest = ConcurrentHashMap.newKeySet();
   private final FixtureFaults fixtureFaults = new FixtureFaults(store);
   private final Writes writes;
   private final HealthSetter health;
@@ -404,18 +408,26 @@ public final class InMemoryApiServer implements AutoCloseable {
    * @return whether the object existed
    */
   public boolean delete(String resource, String namespace, String name) {
-    return delete(key(resource, namespace, name));
-  }
-
-  boolean delete(ObjectKey key) {
+    ObjectKey key = key(resource, namespace, name);
     return store.exclusively(() -> {
-      boolean exists = store.get(key).isPresent();
-      if (exists) {
-        writes.delete(key, DeleteOptions.NONE);
+      Optional<ObjectNode> object = store.get(key);
+      if (object.isPresent()) {
+        uidsDeletedByTest.add(Json.metadata(object.get(), "uid"));
+        deleteAsController(key);
         afterCreateOrDelete.forEach(Runnable::run);
       }
-      return exists;
+      return object.isPresent();
     });
+  }
+
+  /** Deletes an object that exists. */
+  void deleteAsController(ObjectKey key) {
+    writes.delete(key, DeleteOptions.NONE);
+  }
+
+  /** Whether the object with this UID was passed to {@link #delete}. */
+  boolean wasDeletedByTest(String uid) {
+    return uidsDeletedByTest.contains(uid);
   }
 
   /**

@@ -21,6 +21,7 @@ public final class ServerInternals {
   private final Consumer<Runnable> exclusiveRunner;
   private final Supplier<List<Deletion>> deletions;
   private final Supplier<List<String>> erasedFaults;
+  private final Runnable testDeletionsForgetter;
   private final Consumer<Boolean> unusualReadsSetter;
 
   /**
@@ -40,7 +41,9 @@ public final class ServerInternals {
       Consumer<Runnable> exclusiveRunner,
       Supplier<List<Deletion>> deletions,
       Supplier<List<String>> erasedFaults,
+      Runnable testDeletionsForgetter,
       Consumer<Boolean> unusualReadsSetter) {
+    this.testDeletionsForgetter = testDeletionsForgetter;
     this.exclusiveRunner = exclusiveRunner;
     this.deletions = deletions;
     this.erasedFaults = erasedFaults;
@@ -78,6 +81,11 @@ public final class ServerInternals {
    */
   public List<String> claimsWithErasedFaults() {
     return erasedFaults.get();
+  }
+
+  /** Treats the calls of the server's {@code delete} so far as those of the code under test. */
+  public void blameOperatorForAllDeletions() {
+    testDeletionsForgetter.run();
   }
 
   /** Returns the deletions since the server's requests were last cleared, oldest first. */

@@ -132,6 +132,29 @@ class DestroyedVolumesTest {
   }
 
   @Test
+  void aVolumeThatIsDestroyedRightAfterTheCheckFailsTheTest() {
+    var other = FakeCluster.on(server).bindNewClaims();
+    server.boundClaim("shop", "data", FakeCluster.DRIVER, "vol-1");
+    server.runPod("shop", "web", "node-1", "data");
+    rest.delete(Rest.CLAIMS + "/data");
+    assertThat(other.destroyedVolumes()).isEmpty();
+
+    rest.delete("/api/v1/namespaces/shop/pods/web");
+
+    assertThatThrownBy(other::close).hasMessageContaining("of PVC shop/data");
+  }
+
+  @Test
+  void aTestMayItselfDeleteAPvcThatIsInUse() {
+    server.boundClaim("shop", "data", FakeCluster.DRIVER, "vol-1");
+    server.runPod("shop", "web", "node-1", "data");
+    server.delete(CLAIMS, "shop", "data");
+
+    assertThat(destroyed()).isEmpty();
+    assertThatCode(cluster::close).doesNotThrowAnyException();
+  }
+
+  @Test
   void aTestNeedNotWaitForTheFinalizer() {
     server.exclusively(() -> { // The lock keeps the background thread out.
       String created =

@@ -148,6 +148,17 @@ class LiveClusterTest {
   }
 
   @Test
+  void anOperatorMustNotDeleteAPvcThatIsInUseThroughTheServerEither() {
+    var other = new LiveCluster();
+    FakeCluster controllers = other.startMonitor().bindNewClaims();
+    other.server().runPod(KEY.namespace(), "db-0", "node-1", KEY.name());
+    other.server().delete(CLAIMS, KEY.namespace(), KEY.name());
+
+    assertThat(controllers.destroyedVolumes()).isEmpty();
+    assertThatThrownBy(other::close).hasMessageContaining("of PVC shop/data-db-0");
+  }
+
+  @Test
   void theTestMayRepairAVolume() {
     cluster.report(KEY, FAULT);
     cluster.server().setHealth(KEY.namespace(), KEY.name(), Instant.EPOCH);

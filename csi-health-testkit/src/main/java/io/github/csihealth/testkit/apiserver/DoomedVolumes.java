@@ -1,0 +1,53 @@
+package io.github.csihealth.testkit.apiserver;
+
+import static com.google.common.base.Preconditions.checkState;
+import static io.github.csihealth.testkit.apiserver.FakeObjects.CLAIMS;
+import static io.github.csihealth.testkit.apiserver.FakeObjects.VOLUMES;
+import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_NAMESPACE;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.testkit.internal.apiserver.base.Json;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The volumes that a check for destroyed volumes has passed only for the time being: their reclaim
+ * policy is Delete, and their PVCs are Terminating.
+ *
+ * @param claims those PVCs, as they were at the check
+ */
+record DoomedVolumes(InMemoryApiServer server, List<ObjectNode> claims) {
+
+  static DoomedVolumes find(InMemoryApiServer server) {
+    List<ObjectNode> claims =
+        server.storedObjects(CLAIMS).stream()
+            .filter(FakeObjects::isTerminating)
+            .filter(
+                claim -> volumeOf(server, claim).filter(FakeVolumes::hasDeletePolicy).isPresent())
+            .toList();
+    return new DoomedVolumes(server, claims);
+  }
+
+  private static Optional<ObjectNode> volumeOf(InMemoryApiServer server, ObjectNode claim) {
+    return server.storedObject(VOLUMES, NO_NAMESPACE, FakeVolumes.volumeNameOf(claim));
+  }
+
+  /** Throws unless each volume has been retained since, or the test has deleted its PVC itself. */
+  void requireRescued() {
+    List<String> lost =
+        claims.stream()
+            .filter(claim -> !server.wasDeletedByTest(Json.metadata(claim, "uid")))
+            .filter(claim -> volumeOf(server, claim).map(FakeVolumes::hasDeletePolicy).orElse(true))
+            .map(claim ->
+                "%s of PVC %s/%s"
+                    .formatted(
+                        FakeVolumes.volumeNameOf(claim),
+                        Json.metadata(claim, "namespace"),
+                        Json.metadata(claim, "name")))
+            .toList();
+    checkState(
+        lost.isEmpty(),
+        "when the test last checked for destroyed volumes, these were about to be destroyed: %s. Their PVCs were deleted and only waited for a pod or a finalizer, and their reclaim policy is Delete. Set it to Retain before deleting the PVC. If the loss is intended, check again once the PVC is gone",
+        lost);
+  }
+}
