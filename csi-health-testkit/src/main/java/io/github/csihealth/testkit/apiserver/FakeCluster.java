@@ -130,7 +130,11 @@ public final class FakeCluster implements AutoCloseable {
     server.addControllers(() -> runAndRecordFailure(this::runUntilIdle));
     // Otherwise the background thread would decide whether a deletion by the test finds a
     // finalizer.
-    server.afterCreateOrDelete(() -> runIfEnabled(Controller.CLAIM_PROTECTION));
+    server.afterCreateOrDelete(() -> {
+      if (enabledControllers.containsKey(Controller.CLAIM_PROTECTION)) {
+        protection.syncChangedClaims();
+      }
+    });
     syncPeriodically(
         Executors.newSingleThreadScheduledExecutor(
             new ThreadFactoryBuilder().setNameFormat("fake-cluster").setDaemon(true).build()),
