@@ -75,8 +75,8 @@ record HistoryObjects(InMemoryApiServer server, ManualClock clock) {
 
   /** Keeps a PV from being reclaimed if its PVC is already gone. */
   void retainIfUnclaimed(LiveCluster.Key key, String volumeName) {
-    if (server.get(CLAIMS, key.namespace(), key.name()).isEmpty()
-        && server.get(VOLUMES, NO_NAMESPACE, volumeName).isPresent()) {
+    boolean isClaimed = isBound(key) && volumeName(key).equals(volumeName);
+    if (!isClaimed && server.get(VOLUMES, NO_NAMESPACE, volumeName).isPresent()) {
       setPolicy(volumeName, "Retain");
     }
   }

@@ -201,6 +201,8 @@ class LiveClusterTest {
   @Test
   void aPvcThatIsDeletedBeforeTheMonitorStartsDestroysNothing() {
     cluster.server().delete(CLAIMS, KEY.namespace(), KEY.name());
+    cluster.server().delete(CLAIMS, "bank", "data-db-0");
+    cluster.server().boundClaim("bank", "data-db-0", "other.example.com", "vol-1");
 
     assertThat(cluster.startMonitor().bindNewClaims().destroyedVolumes()).isEmpty();
   }
