@@ -5,12 +5,15 @@ import static io.github.csihealth.testkit.apiserver.FakeObjects.PODS;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.STATEFUL_SETS;
 import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import static io.github.csihealth.testkit.internal.JsonTrees.properties;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.Owners;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** The StatefulSet controller of a {@link FakeCluster}. */
@@ -32,6 +35,7 @@ final class FakeStatefulSets {
     for (ObjectNode set : server.storedObjects(STATEFUL_SETS)) {
       if (!FakeObjects.isTerminating(set)) {
         Set<String> podNames = desiredPodNames(set);
+        adoptOrphans(set, podNames);
         createReplicas(set, podNames);
         syncExistingPods(set, podNames);
       }
@@ -45,6 +49,29 @@ final class FakeStatefulSets {
       names.add(Json.metadata(set, "name") + "-" + (firstOrdinal + i));
     }
     return names;
+  }
+
+  /** Becomes the owner of each replica that has none, if the selector's labels match it. */
+  private void adoptOrphans(ObjectNode set, Set<String> podNames) {
+    JsonNode selector = set.at("/spec/selector/matchLabels");
+    for (String name : podNames) {
+      server
+          .storedObject(PODS, Json.metadata(set, "namespace"), name)
+          .filter(pod -> Owners.of(pod).isEmpty() && hasLabels(pod, selector))
+          .ifPresent(pod ->
+              objects.patch(
+                  PODS,
+                  pod,
+                  "metadata",
+                  Map.of("ownerReferences", List.of(Owners.referenceTo(set)))));
+    }
+  }
+
+  private static boolean hasLabels(ObjectNode pod, JsonNode labels) {
+    return !labels.isEmpty()
+        && properties(labels).stream()
+            .allMatch(
+                label -> pod.at("/metadata/labels").path(label.getKey()).equals(label.getValue()));
   }
 
   /** Applies the retention policy to the PVCs of each pod, and deletes the surplus pods. */

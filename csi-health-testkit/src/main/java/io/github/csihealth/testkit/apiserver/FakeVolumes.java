@@ -150,10 +150,13 @@ final class FakeVolumes {
    */
   private void completeBinding(ObjectNode claim) {
     Optional<ObjectNode> volume = volumeOf(claim);
-    if (volume.isEmpty() || !isBound(claim)) {
+    if (volume.isEmpty()) {
       return;
     }
     JsonNode reference = volume.get().at("/spec/claimRef");
+    if (!isBound(claim) && !reference.has("name")) {
+      return;
+    }
     Map<String, String> expected =
         Maps.toMap(List.of("namespace", "name", "uid"), field -> Json.metadata(claim, field));
     boolean isForAnotherClaim =

@@ -70,7 +70,8 @@ class DestroyedVolumesTest {
         json(
             """
             {'kind': 'StatefulSet', 'metadata': {'namespace': 'shop', 'name': 'db'},
-             'spec': {'replicas': 2,
+             'spec': {'replicas': 2, 'selector': {'matchLabels': {'app': 'db'}},
+               'template': {'metadata': {'labels': {'app': 'db'}}},
                'persistentVolumeClaimRetentionPolicy': {'whenScaled': '%s', 'whenDeleted': '%s'},
                'volumeClaimTemplates': [{'metadata': {'name': 'data'}, 'spec': {%s}}]}}
             """,
@@ -155,6 +156,19 @@ class DestroyedVolumesTest {
   }
 
   @Test
+  void aStatefulSetThatIsCreatedAgainAdoptsOnlyMatchingPods() {
+    cluster.runStatefulSets();
+    createStatefulSet("Delete", "Retain");
+    rest.send("DELETE", SET + "?propagationPolicy=Orphan", "application/json", "");
+    server.patch("pods", "shop", "db-0", json("{'metadata': {'labels': {'app': 'other'}}}"));
+    createStatefulSet("Delete", "Retain");
+
+    scaleTo(0);
+
+    assertThat(destroyed()).containsExactly("data-db-1");
+  }
+
+  @Test
   void aTestNeedNotWaitForTheFinalizer() {
     server.exclusively(() -> { // The lock keeps the background thread out.
       String created =
@@ -179,6 +193,7 @@ class DestroyedVolumesTest {
           Bound   | Delete | {'namespace': 'shop', 'name': 'data'}   | 1
           Bound   | Delete | {'namespace': 'shop', 'name': 'other'}  | 0
           Bound   | Retain | null                                    | 0
+          Pending | Delete | {'namespace': 'shop', 'name': 'data'}   | 1
           Pending | Delete | null                                    | 0
           """)
   void aHandWrittenVolumeNeedsNoCompleteBinding(
