@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -29,7 +28,8 @@ final class FakeGarbageCollector {
   /** The dependents that have changed, or have lost an owner, since the last {@link #sync}. */
   private final NavigableSet<ObjectKey> candidates = new TreeSet<>();
 
-  private final Set<String> deletedNamespaces = new TreeSet<>();
+  /** The objects that were in a Namespace when it was deleted, and that still exist. */
+  private final NavigableSet<ObjectKey> withoutNamespace = new TreeSet<>();
 
   FakeGarbageCollector(InMemoryApiServer server) {
     this.server = server;
@@ -45,6 +45,7 @@ final class FakeGarbageCollector {
     String uid = Json.metadata(change.after(), "uid");
     if (change.isDeletion()) {
       deletedByUid.put(uid, key);
+      withoutNamespace.remove(key);
       candidates.addAll(dependentsByOwnerUid.get(uid));
     } else {
       deletedByUid.remove(uid); // A fixture can create an object again with the same UID.
@@ -54,22 +55,19 @@ final class FakeGarbageCollector {
       }
     }
     if (change.isDeletion() && key.type().fullName().equals("namespaces")) {
-      deletedNamespaces.add(key.name());
+      withoutNamespace.addAll(
+          store.find(object -> Json.metadata(object, "namespace").equals(key.name())).keySet());
     }
   }
 
   /** Whether {@link #sync} may have something to delete. */
   boolean hasWork() {
-    return !candidates.isEmpty() || !deletedNamespaces.isEmpty();
+    return !candidates.isEmpty() || !withoutNamespace.isEmpty();
   }
 
   void sync() {
-    if (!deletedNamespaces.isEmpty()) {
-      store
-          .find(object -> deletedNamespaces.contains(Json.metadata(object, "namespace")))
-          .keySet()
-          .forEach(server::deleteAsController);
-      deletedNamespaces.clear();
+    while (!withoutNamespace.isEmpty()) {
+      server.deleteAsController(withoutNamespace.removeFirst());
     }
     while (!candidates.isEmpty()) {
       ObjectKey key = candidates.removeFirst();

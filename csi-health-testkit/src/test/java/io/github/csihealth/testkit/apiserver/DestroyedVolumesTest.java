@@ -383,7 +383,10 @@ class DestroyedVolumesTest {
     server.runPod("shop", "web", "node-1", "data");
     server.boundClaim("bank", "accounts", FakeCluster.DRIVER, "vol-2");
 
-    rest.delete("/api/v1/namespaces/shop");
+    server.exclusively(() -> {
+      server.delete("namespaces", "", "shop");
+      server.boundClaim("shop", "newer", FakeCluster.DRIVER, "vol-3");
+    });
 
     assertThat(destroyed()).containsExactly("data");
   }
