@@ -54,6 +54,11 @@ final class DroppedConditions {
       JsonNode given, JsonNode stored, ResourceType type, KubernetesVersion version) {
     HealthField healthField = type.healthField(version);
     if (healthField == HealthField.NONE) {
+      checkArgument(
+          !type.fullName().equals(FakeObjects.VOLUMES)
+              || given.path("status").findValue("healthConditions") == null,
+          "PersistentVolume %s would lose its health conditions, because readers find the health of a volume on its PVC",
+          Json.metadata(stored, "name"));
       return;
     }
     var dropped = new LinkedHashMap<Condition, String>();

@@ -102,6 +102,15 @@ class LostFaultTest {
   }
 
   @Test
+  void aPersistentVolumeTakesNoHealth() {
+    String volume = server.claim("shop", "data").volumeName();
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> server.patchStatus("persistentvolumes", "", volume, HEALTH))
+        .withMessageContaining("on its PVC");
+  }
+
+  @Test
   void aStorageFaultNeedsARegisteredDriver() {
     var fault = new StorageHealthCondition(STORAGE_UNREACHABLE, "NoPath", "");
     server.create(
