@@ -133,8 +133,11 @@ class StrategicMergePatchTest {
   }
 
   private void assertUnsupported(ResourceType type, String patch) {
-    String path =
-        createWithStatus(server, type, "{'healthStatus': {'healthConditions': [Degraded/A]}}");
+    String health =
+        type.equals(BuiltInTypes.POD)
+            ? "{'volumeHealth': [{'name': 'data', 'healthConditions': [Degraded/A]}]}"
+            : "{'healthStatus': {'healthConditions': [Degraded/A]}}";
+    String path = createWithStatus(server, type, health);
     JsonNode before = rest.get(path).json();
 
     Rest.Answer answer = rest.patch(path, STRATEGIC, json(patch).toString());
