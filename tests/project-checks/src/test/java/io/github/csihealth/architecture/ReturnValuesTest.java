@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class ReturnValuesTest {
   /** The types whose fluent methods have an effect, such as changing the object itself. */
   private static final String WITH_EFFECTS =
-      "Builder|.*Assert|ContractOptions|DriverConformance|FakeCluster|FakeDriver|FakeMonitor|Plan";
+      "Builder|.*Assert|ContractOptions|DriverConformance|ManualClock|FakeCluster|FakeDriver|FakeMonitor|Plan";
 
   @Test
   void eachMethodThatReturnsAModifiedCopyIsMarked() throws IOException {
