@@ -6,6 +6,6 @@ assert reportOf('CrashingReplacementTest') =~ /IllegalStateException: planted/
 
 assert reportOf('HastyReplacementTest').contains('of PVC shop/data-db-')
 String log = new File(basedir, 'build.log').text
-String steps = (log =~ /(?s)Shrunk Sample \(\d+ steps\)\s+-+\s+history:(.*?)Original Sample/)[0][1]
+String steps = (log =~ /(?s)Shrunk Sample \(\d+ steps\)\s+-+\s+arg0:(.*?)Original Sample/)[0][1]
 assert steps.split(', ').size() <= 5
 true
