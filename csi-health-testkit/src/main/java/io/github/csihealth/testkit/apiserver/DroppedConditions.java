@@ -1,12 +1,11 @@
 package io.github.csihealth.testkit.apiserver;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static com.google.common.collect.ImmutableSet.toImmutableSet;
 import static io.github.csihealth.testkit.internal.JsonTrees.properties;
+import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Ascii;
-import com.google.common.collect.ImmutableSet;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthStatusType;
@@ -16,6 +15,7 @@ import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -24,12 +24,12 @@ import java.util.stream.Stream;
  * misspelled name are the ones that get lost.
  */
 final class DroppedConditions {
-  private static final ImmutableSet<String> FAULT_STATUSES =
+  private static final Set<String> FAULT_STATUSES =
       Stream.concat(
               Stream.of(VolumeHealthStatusType.values()).map(VolumeHealthStatusType::value),
               Stream.of(StorageHealthStatusType.values()).map(StorageHealthStatusType::value))
           .filter(status -> !status.endsWith("Unknown"))
-          .collect(toImmutableSet());
+          .collect(toUnmodifiableSet());
 
   private static final List<String> DETAILS =
       List.of("reason", "message", "accessMode", "volumeMode");
