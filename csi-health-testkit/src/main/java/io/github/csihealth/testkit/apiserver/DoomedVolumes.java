@@ -2,46 +2,41 @@ package io.github.csihealth.testkit.apiserver;
 
 import static com.google.common.base.Preconditions.checkState;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.CLAIMS;
-import static io.github.csihealth.testkit.apiserver.FakeObjects.VOLUMES;
-import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_NAMESPACE;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import java.util.List;
-import java.util.Optional;
 
 /**
- * The volumes that a check for destroyed volumes has passed only for the time being: their reclaim
- * policy is Delete, and their PVCs are Terminating.
+ * The volumes that were about to be destroyed when the test checked for destroyed volumes. Their
+ * reclaim policy was Delete, and their PVCs were Terminating.
  *
  * @param claims those PVCs, as they were at the check
  */
 record DoomedVolumes(InMemoryApiServer server, List<ObjectNode> claims) {
 
   static DoomedVolumes find(InMemoryApiServer server) {
+    var objects = new FakeObjects(server);
     List<ObjectNode> claims =
         server.storedObjects(CLAIMS).stream()
             .filter(FakeObjects::isTerminating)
             .filter(
-                claim -> volumeOf(server, claim).filter(FakeVolumes::hasDeletePolicy).isPresent())
+                claim -> objects.volumeOf(claim).filter(FakeVolumes::hasDeletePolicy).isPresent())
             .toList();
     return new DoomedVolumes(server, claims);
   }
 
-  private static Optional<ObjectNode> volumeOf(InMemoryApiServer server, ObjectNode claim) {
-    return server.storedObject(VOLUMES, NO_NAMESPACE, FakeVolumes.volumeNameOf(claim));
-  }
-
   /** Throws unless each volume has been retained since, or the test has deleted its PVC itself. */
   void requireRescued() {
+    var objects = new FakeObjects(server);
     List<String> lost =
         claims.stream()
             .filter(claim -> !server.wasDeletedByTest(Json.metadata(claim, "uid")))
-            .filter(claim -> volumeOf(server, claim).map(FakeVolumes::hasDeletePolicy).orElse(true))
+            .filter(claim -> objects.volumeOf(claim).map(FakeVolumes::hasDeletePolicy).orElse(true))
             .map(claim ->
                 "%s of PVC %s/%s"
                     .formatted(
-                        FakeVolumes.volumeNameOf(claim),
+                        FakeObjects.volumeNameOf(claim),
                         Json.metadata(claim, "namespace"),
                         Json.metadata(claim, "name")))
             .toList();

@@ -113,9 +113,7 @@ public final class FakeCluster implements AutoCloseable {
   /** A StatefulSet that would have deleted PVCs if its controller had been enabled. */
   private volatile @Nullable ObjectKey unsimulatedStatefulSet;
 
-  /**
-   * The volumes that the last call of {@link #destroyedVolumes} omitted only for the time being.
-   */
+  /** The volumes that were about to be destroyed at the last call of {@link #destroyedVolumes}. */
   private volatile DoomedVolumes doomedAtLastCheck;
 
   private FakeCluster(InMemoryApiServer server) {

@@ -2,9 +2,7 @@ package io.github.csihealth.testkit.apiserver;
 
 import static io.github.csihealth.testkit.apiserver.FakeObjects.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.PODS;
-import static io.github.csihealth.testkit.apiserver.FakeObjects.VOLUMES;
 import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
-import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_NAMESPACE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -109,8 +107,7 @@ final class FakeNodes {
   private Optional<String> nodeOfVolumes(Pod pod) {
     return FakeObjects.claimsOf(pod).stream()
         .flatMap(claim -> objects.get(CLAIMS, pod.namespace(), claim).stream())
-        .flatMap(claim ->
-            objects.get(VOLUMES, NO_NAMESPACE, claim.at("/spec/volumeName").asText()).stream())
+        .flatMap(claim -> objects.volumeOf(claim).stream())
         .flatMap(volume -> pinnedNode(volume).stream())
         .findFirst();
   }

@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.apiserver;
 
 import static com.google.common.base.Preconditions.checkState;
+import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_NAMESPACE;
 import static java.net.HttpURLConnection.HTTP_OK;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -28,6 +29,15 @@ record FakeObjects(InMemoryApiServer server) {
   /** Returns the stored tree of an object, which the caller must not modify. */
   Optional<JsonNode> get(String resource, String namespace, String name) {
     return server.storedObject(resource, namespace, name).map(JsonNode.class::cast);
+  }
+
+  static String volumeNameOf(JsonNode claim) {
+    return claim.at("/spec/volumeName").asText();
+  }
+
+  /** Returns the stored tree of the PV that a PVC names, which the caller must not modify. */
+  Optional<ObjectNode> volumeOf(JsonNode claim) {
+    return server.storedObject(VOLUMES, NO_NAMESPACE, volumeNameOf(claim));
   }
 
   List<Pod> podsUsing(JsonNode claim) {

@@ -2,8 +2,8 @@ package io.github.csihealth.testkit.apiserver;
 
 import static io.github.csihealth.testkit.apiserver.FakeObjects.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.VOLUMES;
+import static io.github.csihealth.testkit.apiserver.FakeObjects.volumeNameOf;
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
-import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_NAMESPACE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -81,14 +81,6 @@ final class FakeVolumes {
     return List.copyOf(destroyed.values());
   }
 
-  private Optional<ObjectNode> volumeOf(ObjectNode claim) {
-    return server.storedObject(VOLUMES, NO_NAMESPACE, volumeNameOf(claim));
-  }
-
-  static String volumeNameOf(ObjectNode claim) {
-    return claim.at("/spec/volumeName").asText();
-  }
-
   private static boolean isBound(ObjectNode claim) {
     return claim.at("/status/phase").asText().equals("Bound") && !volumeNameOf(claim).isEmpty();
   }
@@ -149,7 +141,7 @@ final class FakeVolumes {
    * PV's phase or {@code claimRef}, which Kubernetes would have filled in.
    */
   private void completeBinding(ObjectNode claim) {
-    Optional<ObjectNode> volume = volumeOf(claim);
+    Optional<ObjectNode> volume = objects.volumeOf(claim);
     if (volume.isEmpty()) {
       return;
     }

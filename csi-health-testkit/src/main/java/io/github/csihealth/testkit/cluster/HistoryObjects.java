@@ -57,8 +57,7 @@ record HistoryObjects(InMemoryApiServer server, ManualClock clock) {
   void storeHealth(LiveCluster.Key key, VolumeHealthReport report) {
     if (!server.isVolumeHealthEnabled() && !claim(key).path("status").has("healthStatus")) {
       // With the feature gate disabled, the server would drop the first health of a PVC, and
-      // patchStatus
-      // would throw. The history has disabled the gate on purpose, so skip the write.
+      // patchStatus would throw. The history has disabled the gate on purpose, so skip the write.
       return;
     }
     var next =
