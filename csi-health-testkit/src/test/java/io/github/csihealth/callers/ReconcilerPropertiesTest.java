@@ -20,10 +20,10 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.reconcile.HealthReconciler;
-import io.github.csihealth.testkit.arbitraries.HealthArbitraries;
 import io.github.csihealth.testkit.arbitraries.HealthArbitraries.StorageUpdate;
 import io.github.csihealth.testkit.arbitraries.HealthArbitraries.VolumeUpdate;
 import io.github.csihealth.testkit.arbitraries.WithFailedChecks;
+import io.github.csihealth.testkit.support.UpdatesOfV138;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -42,21 +42,11 @@ import net.jqwik.api.Provide;
  * tries. The stored statuses are those of v1.38, which include those of v1.37.
  */
 @PropertyDefaults(tries = 1000)
-class ReconcilerPropertiesTest {
+class ReconcilerPropertiesTest implements UpdatesOfV138 {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:10Z");
 
   /** A stored time that is at most this far in the future is kept in a transition. */
   private static final int MAX_SKEW_SECONDS = 300;
-
-  @Provide
-  Arbitrary<VolumeUpdate> volumeUpdatesOfV138() {
-    return HealthArbitraries.volumeUpdates(HealthArbitraries.volumeStatuses(V1_38));
-  }
-
-  @Provide
-  Arbitrary<StorageUpdate> storageUpdatesOfV138() {
-    return HealthArbitraries.storageUpdates(HealthArbitraries.storageStatuses(V1_38));
-  }
 
   @Provide
   Arbitrary<Integer> secondsSinceTheStoredTime() {

@@ -1,6 +1,5 @@
 package io.github.csihealth.testkit.arbitraries;
 
-import static io.github.csihealth.model.KubernetesVersion.V1_38;
 import static io.github.csihealth.testkit.arbitraries.Distributions.requirePercent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,15 +25,14 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.arbitraries.HealthArbitraries.StorageUpdate;
 import io.github.csihealth.testkit.arbitraries.HealthArbitraries.VolumeUpdate;
+import io.github.csihealth.testkit.support.UpdatesOfV138;
 import java.lang.reflect.RecordComponent;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import net.jqwik.api.statistics.StatisticsReport;
 
 /**
@@ -42,18 +40,8 @@ import net.jqwik.api.statistics.StatisticsReport;
  * so that chance cannot fail a build.
  */
 @StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
-class DistributionTest {
+class DistributionTest implements UpdatesOfV138 {
   private static final String FAILED_CHECK_REASON = "HealthUnknown";
-
-  @Provide
-  Arbitrary<VolumeUpdate> volumeUpdatesOfV138() {
-    return HealthArbitraries.volumeUpdates(HealthArbitraries.volumeStatuses(V1_38));
-  }
-
-  @Provide
-  Arbitrary<StorageUpdate> storageUpdatesOfV138() {
-    return HealthArbitraries.storageUpdates(HealthArbitraries.storageStatuses(V1_38));
-  }
 
   @Property(tries = 3000, seed = "1")
   void volumeUpdatesCoverEachKindOfChange(@ForAll("volumeUpdatesOfV138") VolumeUpdate update) {

@@ -8,14 +8,13 @@ import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.HealthDiff;
 import io.github.csihealth.testkit.arbitraries.HealthArbitraries.StorageUpdate;
 import io.github.csihealth.testkit.arbitraries.HealthArbitraries.VolumeUpdate;
+import io.github.csihealth.testkit.support.UpdatesOfV138;
 import java.util.List;
 import net.jqwik.api.AfterFailureMode;
-import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
-import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.PerProperty;
 import net.jqwik.api.lifecycle.PropertyExecutionResult;
 
@@ -24,7 +23,7 @@ import net.jqwik.api.lifecycle.PropertyExecutionResult;
  * has at most two stored and two reported conditions.
  */
 @PropertyDefaults(tries = 1000, afterFailure = AfterFailureMode.RANDOM_SEED)
-class ShrinkingTest {
+class ShrinkingTest implements UpdatesOfV138 {
 
   public static class FailsWithASmallSample implements PerProperty.Lifecycle {
     @Override
@@ -44,16 +43,6 @@ class ShrinkingTest {
       assertThat(lists).as("%s", sample).allMatch(conditions -> conditions.size() <= 2);
       return result.mapToSuccessful();
     }
-  }
-
-  @Provide
-  Arbitrary<VolumeUpdate> volumeUpdatesOfV138() {
-    return HealthArbitraries.volumeUpdates(HealthArbitraries.volumeStatuses(V1_38));
-  }
-
-  @Provide
-  Arbitrary<StorageUpdate> storageUpdatesOfV138() {
-    return HealthArbitraries.storageUpdates(HealthArbitraries.storageStatuses(V1_38));
   }
 
   @Property
