@@ -1,12 +1,16 @@
 package io.github.csihealth.reconcile;
 
+import static io.github.csihealth.reconcile.internal.objects.ObjectKeys.key;
 import static java.util.stream.Collectors.toSet;
 
+import io.github.csihealth.model.Claim;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.internal.claims.LastPoll;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -16,10 +20,10 @@ import java.util.function.Predicate;
  * failure may have ended before then: stored health is as old as the last poll, and the heartbeat
  * of a killed monitor stays valid for up to a minute.
  *
- * @param earlierRenewals the renewal times of the heartbeats when an earlier decision waited; empty
- *     if none has
+ * <p>An instance remembers what earlier decisions saw of the heartbeats, so each kind of decision
+ * needs its own. Call it only while holding the view's lock.
  */
-record FailureConfirmation(ReplacementInputs inputs, Optional<Set<Instant>> earlierRenewals) {
+final class FailureConfirmation {
   /** The ordinary wait for the next poll of a monitor that works. */
   private static final Decision AWAITS_POLL =
       Decisions.soon(
@@ -39,20 +43,49 @@ record FailureConfirmation(ReplacementInputs inputs, Optional<Set<Instant>> earl
           Reason.NO_HEARTBEAT,
           "The heartbeat does not say when the volume was polled. Upgrade the health monitor, or set ReplacementPolicy.allowingMissingHeartbeat");
 
-  /** Objects unless the heartbeats show a poll since the minimum age, and a renewal. */
-  Optional<Decision> objection() {
-    Instant due = inputs.minAgeReachedAt();
-    List<Heartbeat> vouching = inputs.heartbeats().vouchingFor(inputs.claim());
+  /**
+   * By PVC key, the renewal times of the heartbeats when a decision last waited for the monitor. A
+   * decision is safe only after a further renewal, which shows that the monitor was running after
+   * that wait.
+   */
+  private final Map<String, Set<Instant>> earlierRenewals = new HashMap<>();
+
+  /**
+   * Records a decision about a PVC. Every decision that lacks evidence from the monitor restarts
+   * the wait for a renewal, whatever is lacking: fresh health of this PVC or its peers, a poll, or
+   * a heartbeat.
+   */
+  void recordDecision(Claim claim, Decision decision, HeartbeatEvidence heartbeats) {
+    if (decision.reason() == Reason.STALE || decision.reason() == Reason.NO_HEARTBEAT) {
+      earlierRenewals.put(key(claim), heartbeats.renewals());
+    }
+  }
+
+  /**
+   * Makes the next decision about the PVC wait for a new renewal of the heartbeat. Call this when
+   * the PVC's health changes, or the PVC is deleted.
+   */
+  void forget(String claimKey) {
+    earlierRenewals.remove(claimKey);
+  }
+
+  /**
+   * Objects unless the heartbeats show a poll since the minimum age, and a renewal.
+   *
+   * @param due when the failure reached the minimum age
+   */
+  Optional<Decision> objection(Claim claim, Instant due, HeartbeatEvidence heartbeats) {
+    List<Heartbeat> vouching = heartbeats.vouchingFor(claim);
     if (!holdsInEachNamespace(vouching, each -> !isPollStillToCome(due, each))) {
       return Optional.of(AWAITS_POLL);
     }
     // From here on, a poll can be missing only because a Lease shows no poll at all. Waiting would
     // not help, so such a Lease is treated like a missing heartbeat.
-    boolean needsHeartbeat = !inputs.heartbeats().mayLackHeartbeat(inputs.claim());
+    boolean needsHeartbeat = !heartbeats.mayLackHeartbeat(claim);
     if (needsHeartbeat && !holdsInEachNamespace(vouching, each -> hasPolledSince(due, each))) {
       return Optional.of(WITHOUT_POLL_TIME);
     }
-    if (!holdsInEachNamespace(vouching, this::wasRenewedSinceLastWait)) {
+    if (!holdsInEachNamespace(vouching, each -> wasRenewedSinceLastWait(claim, each))) {
       return Optional.of(AWAITS_HEARTBEAT);
     }
     return Optional.empty();
@@ -72,8 +105,9 @@ record FailureConfirmation(ReplacementInputs inputs, Optional<Set<Instant>> earl
    * Whether the heartbeat was renewed after an earlier decision waited, which proves that its
    * monitor is running. False if no decision has waited yet, so the first one always waits.
    */
-  private boolean wasRenewedSinceLastWait(Heartbeat heartbeat) {
-    return earlierRenewals.isPresent() && !earlierRenewals.get().contains(heartbeat.renewTime());
+  private boolean wasRenewedSinceLastWait(Claim claim, Heartbeat heartbeat) {
+    Set<Instant> earlier = earlierRenewals.get(key(claim));
+    return earlier != null && !earlier.contains(heartbeat.renewTime());
   }
 
   /**

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toSet;
 import com.google.common.collect.Comparators;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPlace;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementPolicy.Waiver;
@@ -15,6 +16,7 @@ import io.github.csihealth.reconcile.internal.safety.Period;
 import io.github.csihealth.reconcile.internal.view.ObservedClaims;
 import io.github.csihealth.reconcile.internal.view.ViewOptions;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -22,9 +24,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** What the heartbeats of a snapshot prove about the PVCs of a view. */
+/** What a set of heartbeats proves about the PVCs of a view. */
 final class HeartbeatEvidence {
   private static final String VSPHERE_DRIVER = "csi.vsphere.vmware.com";
+
+  /**
+   * What a kind of decision demands of the heartbeats.
+   *
+   * @param statuses the statuses that count as a failure
+   * @param isWaived whether the health of any driver may lack a heartbeat
+   * @param waivers the options that let health lack a heartbeat, for messages
+   */
+  private record Demand(Set<VolumeHealthStatusType> statuses, boolean isWaived, String waivers) {}
 
   /**
    * The heartbeats in the trusted namespaces. If no namespace is trusted, these are all heartbeats,
@@ -36,26 +47,44 @@ final class HeartbeatEvidence {
   private final ObservedClaims claims;
   private final boolean isListForbidden;
   private final ViewOptions options;
-  private final ReplacementPolicy policy;
+  private final Demand demand;
   private final Instant now;
 
-  HeartbeatEvidence(
-      ClusterSnapshot snapshot,
+  private HeartbeatEvidence(
+      Collection<Heartbeat> heartbeats,
+      boolean isListForbidden,
+      Demand demand,
       ViewOptions options,
       ObservedClaims claims,
-      ReplacementPolicy policy,
       Instant now) {
     trustedNamespaces = options.trustedNamespaces();
+    this.heartbeats =
+        heartbeats.stream().filter(each -> !each.isIgnored(trustedNamespaces)).toList();
+    this.isListForbidden = isListForbidden;
+    this.demand = demand;
     this.options = options;
     this.claims = claims;
-    this.policy = policy;
     this.now = now;
-    isListForbidden = snapshot.isForbidden(Resource.HEARTBEATS);
-    heartbeats =
+  }
+
+  /** Returns the evidence of the heartbeats in a snapshot, for a replacement. */
+  static HeartbeatEvidence forReplacement(
+      ClusterSnapshot snapshot,
+      ReplacementPolicy policy,
+      ViewOptions options,
+      ObservedClaims claims,
+      Instant now) {
+    List<Heartbeat> listed =
         snapshot.list(Resource.HEARTBEATS).orElse(List.of()).stream()
             .flatMap(lease -> Heartbeat.fromTree(lease).stream())
-            .filter(each -> !each.isIgnored(trustedNamespaces))
             .toList();
+    var demand =
+        new Demand(
+            policy.statuses(),
+            policy.waives(Waiver.HEARTBEAT),
+            "trustWithoutHeartbeat on the watcher, or ReplacementPolicy.allowingMissingHeartbeat");
+    return new HeartbeatEvidence(
+        listed, snapshot.isForbidden(Resource.HEARTBEATS), demand, options, claims, now);
   }
 
   /** When each heartbeat was last renewed. */
@@ -76,7 +105,7 @@ final class HeartbeatEvidence {
 
   /** Whether the policy or the view accepts the health of this PVC without a trusted heartbeat. */
   boolean mayLackHeartbeat(Claim claim) {
-    return policy.waives(Waiver.HEARTBEAT) || options.mayLackHeartbeat(claims.driverOf(claim));
+    return demand.isWaived() || options.mayLackHeartbeat(claims.driverOf(claim));
   }
 
   private List<Heartbeat> ofDriver(Claim claim) {
@@ -129,10 +158,9 @@ final class HeartbeatEvidence {
             Reason.NO_HEARTBEAT,
             """
             No trusted heartbeat covers the health: %s. If the driver's monitor has none, as \
-            upstream's sidecar, set trustWithoutHeartbeat on the watcher, or \
-            ReplacementPolicy.allowingMissingHeartbeat\
+            upstream's sidecar, set %s\
             """
-                .formatted(whyNoHeartbeatIsTrusted())));
+                .formatted(whyNoHeartbeatIsTrusted(), demand.waivers())));
   }
 
   /**
@@ -140,7 +168,7 @@ final class HeartbeatEvidence {
    * covers what its own monitor has found, and says nothing about those.
    */
   private Optional<Decision> objectionToNodeReports(Claim claim) {
-    boolean hasMonitorFoundFailure = policy.statuses().stream().anyMatch(claim.health()::has);
+    boolean hasMonitorFoundFailure = demand.statuses().stream().anyMatch(claim.health()::has);
     if (hasMonitorFoundFailure || mayLackHeartbeat(claim)) {
       return Optional.empty();
     }
@@ -149,9 +177,9 @@ final class HeartbeatEvidence {
             Reason.NO_HEARTBEAT,
             """
             Only the annotations of csi-addons report the failure, and no heartbeat covers them. \
-            If you trust everyone who may edit the PVC, set trustWithoutHeartbeat on the watcher, \
-            or ReplacementPolicy.allowingMissingHeartbeat\
-            """));
+            If you trust everyone who may edit the PVC, set %s\
+            """
+                .formatted(demand.waivers())));
   }
 
   /** Objects if the health is in vSphere's annotation, but vSphere cannot have written it. */

@@ -7,8 +7,6 @@ import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.PodStorageHealth;
 import io.github.csihealth.model.PodStorageHealth.Finding;
 import io.github.csihealth.model.PodStorageHealth.Source;
-import io.github.csihealth.model.VolumeHealthCondition;
-import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.internal.safety.AgeStore;
 import io.github.csihealth.reconcile.internal.safety.Delivery;
@@ -83,7 +81,7 @@ public final class PodStorageAges {
     Map<Part, Map<VolumeHealthStatusType, Instant>> startsByPart =
         ages.observe(
             storage.podUid(),
-            Maps.transformValues(findingsByPart, PodStorageAges::asHealth),
+            Maps.transformValues(findingsByPart, Findings::asHealth),
             /* mayBeCopied= */ false,
             now,
             delivery);
@@ -113,19 +111,6 @@ public final class PodStorageAges {
    */
   private static boolean isFromCsiAddons(Finding finding) {
     return finding.lastChecked() != null;
-  }
-
-  /** Returns the findings of one part as a health status, with the time that they share. */
-  private static VolumeHealthStatus asHealth(List<Finding> findings) {
-    return new VolumeHealthStatus(
-        findings.stream()
-            .map(finding ->
-                new VolumeHealthCondition(
-                    finding.severity(),
-                    finding.condition().reason(),
-                    finding.condition().message()))
-            .toList(),
-        findings.get(0).since());
   }
 
   private static Finding withStart(

@@ -11,10 +11,7 @@ import io.github.csihealth.reconcile.internal.view.ObservedClaims;
 import io.github.csihealth.reconcile.internal.view.ViewOptions;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,13 +39,7 @@ final class ReplacementDecider {
   private final ObservedClaims claims;
   private final ObservedFailures failures;
   private final Duration settleTime;
-
-  /**
-   * By PVC key, the renewal times of the heartbeats when a decision last {@linkplain
-   * #waitsForMonitor waited for the monitor}. A decision is safe only after a further renewal,
-   * which shows that the monitor was running after that wait.
-   */
-  private final Map<String, Set<Instant>> earlierRenewals = new HashMap<>();
+  private final FailureConfirmation confirmation = new FailureConfirmation();
 
   ReplacementDecider(
       ViewOptions options,
@@ -68,7 +59,7 @@ final class ReplacementDecider {
    * the PVC's health changes, or the PVC is deleted.
    */
   void forgetRenewals(String claimKey) {
-    earlierRenewals.remove(claimKey);
+    confirmation.forget(claimKey);
   }
 
   /** Implements {@link ClusterView#neededList}. */
@@ -79,7 +70,9 @@ final class ReplacementDecider {
       return Optional.empty();
     }
     ReplacementInputs inputs = collectInputs(claim, policy, snapshot, now);
-    return newRule(claimKey, inputs).firstObjection().flatMap(Objection::neededList);
+    return new ReplacementRule(inputs, confirmation)
+        .firstObjection()
+        .flatMap(Objection::neededList);
   }
 
   /**
@@ -110,25 +103,15 @@ final class ReplacementDecider {
     }
 
     ReplacementInputs inputs = collectInputs(claim, policy, snapshot, now);
-    ReplacementRule rule = newRule(claimKey, inputs);
+    var rule = new ReplacementRule(inputs, confirmation);
     Optional<Objection> objection = rule.firstObjection();
     if (objection.isEmpty()) {
       Supplier<Decision> lastCheck = rule.lastCheck();
       return () -> lastCheck.get().about(claim);
     }
     Decision decision = objection.get().decision();
-    if (waitsForMonitor(decision)) {
-      earlierRenewals.put(claimKey, inputs.heartbeats().renewals());
-    }
+    confirmation.recordDecision(claim, decision, inputs.heartbeats());
     return decided(decision.about(claim));
-  }
-
-  /**
-   * Whether the decision lacks evidence from the monitor. Every such decision restarts the wait for
-   * a renewal, whatever is lacking: fresh health of this PVC or its peers, a poll, or a heartbeat.
-   */
-  private static boolean waitsForMonitor(Decision decision) {
-    return decision.reason() == Reason.STALE || decision.reason() == Reason.NO_HEARTBEAT;
   }
 
   private static Supplier<Decision> decided(Decision decision) {
@@ -137,14 +120,9 @@ final class ReplacementDecider {
 
   private ReplacementInputs collectInputs(
       Claim claim, ReplacementPolicy policy, ClusterSnapshot snapshot, Instant now) {
-    var heartbeats = new HeartbeatEvidence(snapshot, options, claims, policy, now);
+    var heartbeats = HeartbeatEvidence.forReplacement(snapshot, policy, options, claims, now);
     return new ReplacementInputs(
         claim, policy, claims, failures, snapshot, heartbeats, settleTime, now);
-  }
-
-  private ReplacementRule newRule(String claimKey, ReplacementInputs inputs) {
-    Optional<Set<Instant>> renewals = Optional.ofNullable(earlierRenewals.get(claimKey));
-    return new ReplacementRule(inputs, new FailureConfirmation(inputs, renewals));
   }
 
   /**

@@ -83,7 +83,10 @@ public class ReplacementPolicy {
   public static ReplacementPolicy after(Duration minAge, Set<VolumeHealthStatusType> statuses) {
     requireNonNull(minAge, "minAge");
     requireNonNull(statuses, "statuses");
-    ActionGuard.checkCriteria(statuses, minAge);
+    checkArgument(!minAge.isNegative(), "minAge must not be negative: %s", minAge);
+    checkArgument(
+        !statuses.contains(VolumeHealthStatusType.UNKNOWN),
+        "UNKNOWN is not evidence of a failure; remove it from the statuses");
     checkArgument(!statuses.isEmpty(), "pass at least one status, such as INACCESSIBLE");
     return new ReplacementPolicy(minAge, statuses, Optional.empty(), Optional.empty(), Set.of());
   }

@@ -7,7 +7,6 @@ import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatusType;
-import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
 import java.time.Duration;
@@ -46,12 +45,6 @@ public final class ClaimFreshness {
           "RBAC does not allow watching CSINodes, where nodes report faults of a storage backend. Grant list and watch on csinodes, or set the watcher's withoutCsiNodes");
   private static final VolumeHealthCondition WATCH_DOWN =
       unknown("WatchDown", "the API server cannot be watched");
-
-  private static final String PROVISIONER = "volume.kubernetes.io/storage-provisioner";
-  private static final String MIGRATED_TO = "pv.kubernetes.io/migrated-to";
-
-  /** The driver of a {@link PersistentVolume} that is not a CSI volume. */
-  private static final String NO_CSI_DRIVER = "";
 
   private final ObservedClaims claims;
   private final ViewOptions options;
@@ -122,7 +115,7 @@ public final class ClaimFreshness {
 
   /** Whether the caller has declared that nothing monitors the volume. */
   boolean isUnmonitored(Claim claim) {
-    return volumeOf(claim).filter(this::hasUnmonitoredDriver).isPresent();
+    return claims.volumeOrSubstitute(claim).filter(this::hasUnmonitoredDriver).isPresent();
   }
 
   private boolean hasUnmonitoredDriver(PersistentVolume volume) {
@@ -171,7 +164,7 @@ public final class ClaimFreshness {
   }
 
   private boolean isDriverUnknown(Claim claim) {
-    return options.areVolumesForbidden() && volumeOf(claim).isEmpty();
+    return options.areVolumesForbidden() && claims.volumeOrSubstitute(claim).isEmpty();
   }
 
   private boolean isInGracePeriod(Claim claim, Instant now) {
@@ -180,7 +173,7 @@ public final class ClaimFreshness {
   }
 
   private Freshness freshness(Claim claim, Instant now) {
-    PersistentVolume volume = volumeOf(claim).orElse(null);
+    PersistentVolume volume = claims.volumeOrSubstitute(claim).orElse(null);
     if (volume == null) {
       return Freshness.STALE;
     }
@@ -190,31 +183,5 @@ public final class ClaimFreshness {
       return Freshness.FRESH;
     }
     return found;
-  }
-
-  /**
-   * Returns the PV of a PVC. If RBAC forbids watching PVs, returns a substitute whose driver is the
-   * PVC's provisioner; a statically provisioned volume has none.
-   */
-  private Optional<PersistentVolume> volumeOf(Claim claim) {
-    if (!options.areVolumesForbidden()) {
-      return claims.volumeOf(claim);
-    }
-    String provisioner = claim.annotations().get(PROVISIONER);
-    if (provisioner == null) {
-      return Optional.empty();
-    }
-    // In-tree provisioners have a slash in their name, which no CSI driver has.
-    boolean isInTree = provisioner.contains("/") || claim.annotations().containsKey(MIGRATED_TO);
-    String driver = isInTree ? NO_CSI_DRIVER : provisioner;
-    return Optional.of(
-        new PersistentVolume(
-            claim.volumeName(),
-            driver,
-            /* volumeHandle= */ "",
-            claim.uid(),
-            /* isBound= */ true,
-            /* accessModes= */ Set.of(),
-            VolumeMode.FILESYSTEM));
   }
 }
