@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.internal.safety.AgeRule;
 import io.github.csihealth.reconcile.internal.safety.ClaimAges;
 import io.github.csihealth.reconcile.internal.safety.Delivery;
 import java.time.Instant;
@@ -50,7 +51,7 @@ import java.util.Optional;
 @SuppressWarnings("exports") // Users need not have the annotation.
 public final class ConditionAges {
 
-  private final ClaimAges ages = new ClaimAges(/* isCounted= */ _ -> true);
+  private final ClaimAges ages = new ClaimAges(AgeRule.EACH_STATUS);
 
   /** Creates a tracker that has observed no PVC yet. */
   public ConditionAges() {}

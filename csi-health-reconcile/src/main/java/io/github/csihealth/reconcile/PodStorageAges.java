@@ -8,6 +8,7 @@ import io.github.csihealth.model.PodStorageHealth;
 import io.github.csihealth.model.PodStorageHealth.Finding;
 import io.github.csihealth.model.PodStorageHealth.Source;
 import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.internal.safety.AgeRule;
 import io.github.csihealth.reconcile.internal.safety.AgeStore;
 import io.github.csihealth.reconcile.internal.safety.Delivery;
 import io.github.csihealth.reconcile.internal.safety.Findings;
@@ -44,7 +45,7 @@ public final class PodStorageAges {
   /** What any other source reports about a volume. */
   private record VolumePart(String volume, Source source) implements Part {}
 
-  private final AgeStore<Part> ages = new AgeStore<>(/* isCounted= */ _ -> true);
+  private final AgeStore<Part> ages = new AgeStore<>(AgeRule.EACH_STATUS);
 
   /** Creates a tracker that has observed no pod yet. */
   public PodStorageAges() {}

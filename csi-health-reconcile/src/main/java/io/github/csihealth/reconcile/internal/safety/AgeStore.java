@@ -13,7 +13,6 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,11 +43,10 @@ public final class AgeStore<P> {
   /** The last observations by UID and part, only for parts with conditions. */
   private final Map<String, Map<P, Observation>> observations = new ConcurrentHashMap<>();
 
-  private final Predicate<VolumeHealthCondition> isCounted;
+  private final AgeRule rule;
 
-  /** Creates a store in which only the conditions that pass the test give their status an age. */
-  public AgeStore(Predicate<VolumeHealthCondition> isCounted) {
-    this.isCounted = isCounted;
+  public AgeStore(AgeRule rule) {
+    this.rule = rule;
   }
 
   /**
@@ -93,15 +91,12 @@ public final class AgeStore<P> {
       Instant now,
       Delivery delivery) {
     Instant newStart = startOfNewStatus(before, health, now);
-    Map<VolumeHealthStatusType, Instant> inherited = Map.of();
-    if (before != null && inheritsAges(before, health, now, delivery)) {
-      inherited = before.starts;
-    }
+    Map<VolumeHealthStatusType, Instant> inherited =
+        before != null && inheritsAges(before, health, now, delivery) ? before.starts : Map.of();
     var starts = new EnumMap<VolumeHealthStatusType, Instant>(VolumeHealthStatusType.class);
     for (VolumeHealthCondition condition : health.conditions()) {
-      if (isCounted.test(condition)) {
-        starts.put(condition.status(), inherited.getOrDefault(condition.status(), newStart));
-      }
+      rule.statusOf(condition)
+          .ifPresent(status -> starts.put(status, inherited.getOrDefault(status, newStart)));
     }
     return new Observation(health, starts, mayBeCopied);
   }

@@ -4,14 +4,12 @@ import static io.github.csihealth.reconcile.internal.safety.TransitionTimes.late
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPlace;
-import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.internal.safety.AgeStore.Observation;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * Tracks since when PVCs have had each health status, by the rules that {@code ConditionAges}
@@ -23,13 +21,12 @@ public final class ClaimAges {
     WHOLE_CLAIM
   }
 
-  private final Predicate<VolumeHealthCondition> isCounted;
+  private final AgeRule rule;
   private final AgeStore<Part> ages;
 
-  /** Creates a tracker in which only the conditions that pass the test give their status an age. */
-  public ClaimAges(Predicate<VolumeHealthCondition> isCounted) {
-    this.isCounted = isCounted;
-    ages = new AgeStore<>(isCounted);
+  public ClaimAges(AgeRule rule) {
+    this.rule = rule;
+    ages = new AgeStore<>(rule);
   }
 
   public void observe(Claim claim, Instant now, Delivery delivery) {
@@ -47,7 +44,7 @@ public final class ClaimAges {
   /** Whether the PVC has this status in a condition that counts. */
   boolean has(Claim claim, VolumeHealthStatusType status) {
     return claim.health().conditions().stream()
-        .anyMatch(condition -> condition.status() == status && isCounted.test(condition));
+        .anyMatch(condition -> rule.statusOf(condition).equals(Optional.of(status)));
   }
 
   /**
