@@ -9,6 +9,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
+import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.LabelSelector;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
@@ -34,6 +35,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -41,11 +43,11 @@ import java.util.function.Supplier;
 
 /**
  * An in-memory view of a cluster, fed by your watches, that computes the storage health of pods and
- * decides whether a volume may be replaced. It does no I/O, reads no clock, and is thread-safe.
+ * decides whether to act on a failure, or to replace a volume. It does no I/O, reads no clock, and
+ * is thread-safe.
  *
  * <p>Use it only if you must do your own I/O. Otherwise use {@code HealthWatcher} in {@code
- * csi-health-runtime}, which feeds a view from a Kubernetes client. Before an action that touches
- * no data, the simpler {@link ActionGuard#checkAge} is enough.
+ * csi-health-runtime}, which feeds a view from a Kubernetes client.
  *
  * <p>The view needs the PersistentVolumes (PVs), and the PersistentVolumeClaims (PVCs) of the
  * cluster or of {@linkplain #setNamespaces some namespaces}. For {@link #ofPods}, it also needs
@@ -65,6 +67,7 @@ public final class ClusterView {
   private final ObservedRecords records = new ObservedRecords();
   private final ListProgress lists;
   private final ReplacementDecider decider;
+  private final ActionDecider actions;
 
   /**
    * Creates an empty view.
@@ -87,6 +90,7 @@ public final class ClusterView {
     pods = new ObservedPods(claims, freshness);
     lists = new ListProgress(options);
     decider = new ReplacementDecider(options, lists, claims, failures, this.settleTime);
+    actions = new ActionDecider(options, claims, pods, freshness);
   }
 
   /**
@@ -209,6 +213,7 @@ public final class ClusterView {
     if (isRecreated) {
       freshness.endGracePeriod(key);
     }
+    actions.observe(claim, now, delivery);
     claims.put(claim, json);
     if (claims.isTerminating(claim)) {
       forgetFailure(claim, now);
@@ -265,6 +270,7 @@ public final class ClusterView {
     String key = key(namespace, name);
     switch (resource) {
       case CLAIMS -> {
+        claims.get(key).ifPresent(actions::forget);
         claims.remove(key).ifPresent(claim -> forgetFailure(claim, now));
         decider.forgetRenewals(key);
         freshness.endGracePeriod(key);
@@ -298,6 +304,49 @@ public final class ClusterView {
     requireNonNull(namespace, "namespace");
     requireNonNull(name, "name");
     return claims.get(key(namespace, name));
+  }
+
+  /** Returns the PVCs that store a fault. */
+  public synchronized List<Claim> claimsWithFaults() {
+    return claims.all().stream()
+        .filter(claim -> claim.health().state() == HealthState.UNHEALTHY)
+        .toList();
+  }
+
+  /** Returns the last observed version of a pod, if it has a volume and has not ended. */
+  public synchronized Optional<Pod> pod(String namespace, String name) {
+    requireNonNull(namespace, "namespace");
+    requireNonNull(name, "name");
+    return pods.get(namespace, name);
+  }
+
+  /**
+   * Decides whether the storage of a pod has been unusable for {@code minAge}, by the rules of
+   * {@code HealthWatcher.mayActOnPod}. The decision is only as current as your watches.
+   *
+   * @throws IllegalArgumentException if {@code minAge} is negative, or the namespace is not among
+   *     those {@linkplain #setNamespaces watched}
+   */
+  public synchronized Decision checkPod(
+      String namespace, String name, Duration minAge, Instant now) {
+    checkActionArguments(namespace, name, minAge, now);
+    return actions.checkPod(namespace, name, Timeline.capped(minAge), now);
+  }
+
+  /** Does for one PVC what {@link #checkPod} does for a pod. */
+  public synchronized Decision checkClaim(
+      String namespace, String name, Duration minAge, Instant now) {
+    checkActionArguments(namespace, name, minAge, now);
+    return actions.checkClaim(namespace, name, Timeline.capped(minAge), now);
+  }
+
+  private void checkActionArguments(String namespace, String name, Duration minAge, Instant now) {
+    requireNonNull(namespace, "namespace");
+    requireNonNull(name, "name");
+    requireNonNull(minAge, "minAge");
+    requireNonNull(now, "now");
+    checkArgument(!minAge.isNegative(), "minAge must not be negative: %s", minAge);
+    requireNamespaceInScope(namespace);
   }
 
   /**
@@ -364,11 +413,20 @@ public final class ClusterView {
    */
   @CanIgnoreReturnValue
   public synchronized Map<Pod, Optional<PodOwner>> takeChangedPodsWithOwners() {
-    var changed = new LinkedHashMap<Pod, Optional<PodOwner>>();
-    for (OwnedPod each : pods.takeChanged()) {
-      changed.put(each.pod(), podOwner(each));
+    return withOwners(pods.takeChanged());
+  }
+
+  /** Returns the pods for whose storage a fault is stored, each with its owner if it has one. */
+  public synchronized Map<Pod, Optional<PodOwner>> podsWithFaults() {
+    return withOwners(pods.withFaults());
+  }
+
+  private static Map<Pod, Optional<PodOwner>> withOwners(List<OwnedPod> pods) {
+    var owners = new LinkedHashMap<Pod, Optional<PodOwner>>();
+    for (OwnedPod each : pods) {
+      owners.put(each.pod(), podOwner(each));
     }
-    return Collections.unmodifiableMap(changed);
+    return Collections.unmodifiableMap(owners);
   }
 
   private static Optional<PodOwner> podOwner(OwnedPod owned) {

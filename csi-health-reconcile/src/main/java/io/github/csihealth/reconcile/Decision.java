@@ -4,25 +4,30 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.PodStorageHealth.Finding;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Whether it is safe to act on the health of a PersistentVolumeClaim (PVC) now, and if not, why.
- * Act only if {@link #isSafe} is true.
+ * Whether it is safe to act on a storage failure now, and if not, why. Act only if {@link #isSafe}
+ * is true.
  *
  * @param reason {@link Reason#SAFE}, or the first check that failed
  * @param message an explanation for an Event or a log line. It stays the same while the cause does
  * @param checkAgain the shortest delay after which waiting alone can change the decision. If it is
  *     empty, check again when an object changes, or at your resync interval
- * @param claimUid the UID of the PVC that was checked; empty if none could be checked, and in
- *     decisions from {@link ActionGuard}
+ * @param claimUid the UID of the PersistentVolumeClaim (PVC) that was checked; empty if none could
+ *     be checked, or if the decision is about a fault on a pod or a CSINode
  * @param claimVersion the {@code resourceVersion} of that PVC; empty whenever {@code claimUid} is.
  *     Make it a precondition of your request, so that the API server rejects the request if the PVC
  *     has changed since
  * @param needsAttention whether the wait may last until a person acts. The reason alone does not
  *     always show that: {@code STALE} covers both the wait for the next poll and a dead monitor. It
  *     becomes the {@link ReplacementStep#needsAttention} of a replacement that has not begun
+ * @param finding the fault that a decision of {@code HealthWatcher.mayActOnPod} or {@code
+ *     mayActOnClaim} is about, with its source and its volume. Its {@code since} is when the volume
+ *     became unusable, or null if that is not proven. It is empty if no such fault is reported, and
+ *     in decisions about a replacement
  */
 @SuppressWarnings("exports") // Users need not have the annotation.
 public record Decision(
@@ -31,7 +36,8 @@ public record Decision(
     Optional<Duration> checkAgain,
     String claimUid,
     String claimVersion,
-    boolean needsAttention) {
+    boolean needsAttention,
+    Optional<Finding> finding) {
 
   public Decision {
     requireNonNull(reason, "reason");
@@ -39,12 +45,14 @@ public record Decision(
     requireNonNull(checkAgain, "checkAgain");
     requireNonNull(claimUid, "claimUid");
     requireNonNull(claimVersion, "claimVersion");
+    requireNonNull(finding, "finding");
   }
 
   /**
-   * Creates a decision with an empty {@link #claimUid} and {@link #claimVersion}. It {@linkplain
-   * #needsAttention needs attention} unless the reason is {@code SAFE}, {@code NOT_FAILED}, {@code
-   * TOO_EARLY}, {@code SETTLING}, {@code NO_CLAIM} or {@code OTHER_REPLACEMENT}.
+   * Creates a decision with an empty {@link #claimUid}, {@link #claimVersion} and {@link #finding}.
+   * It {@linkplain #needsAttention needs attention} unless the reason is {@code SAFE}, {@code
+   * NOT_FAILED}, {@code TOO_EARLY}, {@code SETTLING}, {@code NO_CLAIM}, {@code NO_POD} or {@code
+   * OTHER_REPLACEMENT}.
    */
   public Decision(Reason reason, String message, Optional<Duration> checkAgain) {
     this(
@@ -53,12 +61,13 @@ public record Decision(
         checkAgain,
         /* claimUid= */ "",
         /* claimVersion= */ "",
-        needsAttentionByDefault(reason));
+        needsAttentionByDefault(reason),
+        Optional.empty());
   }
 
   private static boolean needsAttentionByDefault(Reason reason) {
     return switch (requireNonNull(reason, "reason")) {
-      case SAFE, NOT_FAILED, TOO_EARLY, SETTLING, NO_CLAIM, OTHER_REPLACEMENT -> false;
+      case SAFE, NOT_FAILED, TOO_EARLY, SETTLING, NO_CLAIM, NO_POD, OTHER_REPLACEMENT -> false;
       default -> true;
     };
   }
@@ -68,7 +77,7 @@ public record Decision(
     /** It is safe to act. */
     SAFE,
 
-    /** The PVC has none of the statuses to act on. */
+    /** No fault to act on is reported. */
     NOT_FAILED,
 
     /** The failure has not lasted long enough. */
@@ -130,6 +139,9 @@ public record Decision(
     /** The PVC does not exist, or is being deleted. */
     NO_CLAIM,
 
+    /** The pod does not exist, has ended, has no volume, or is not among the watched pods. */
+    NO_POD,
+
     /** Another replacement must finish first. Only a {@link ReplacementStep} has this reason. */
     OTHER_REPLACEMENT,
 
@@ -155,13 +167,26 @@ public record Decision(
   /** Returns a copy of this decision with the UID and the version of this PVC. */
   Decision about(Claim claim) {
     return new Decision(
-        reason, message, checkAgain, claim.uid(), claim.resourceVersion(), needsAttention);
+        reason, message, checkAgain, claim.uid(), claim.resourceVersion(), needsAttention, finding);
+  }
+
+  /** Returns a copy of this decision that is about this fault. */
+  Decision about(Finding fault) {
+    return new Decision(
+        reason, message, checkAgain, claimUid, claimVersion, needsAttention, Optional.of(fault));
+  }
+
+  /** Returns a copy of this decision with another time to check again. */
+  Decision checkingAgainAfter(Duration delay) {
+    return new Decision(
+        reason, message, Optional.of(delay), claimUid, claimVersion, needsAttention, finding);
   }
 
   /** Returns a copy of this decision with another message. */
   @CheckReturnValue
   public Decision withMessage(String message) {
-    return new Decision(reason, message, checkAgain, claimUid, claimVersion, needsAttention);
+    return new Decision(
+        reason, message, checkAgain, claimUid, claimVersion, needsAttention, finding);
   }
 
   /**
@@ -170,7 +195,8 @@ public record Decision(
    */
   @CheckReturnValue
   public Decision withNeedsAttention(boolean needsAttention) {
-    return new Decision(reason, message, checkAgain, claimUid, claimVersion, needsAttention);
+    return new Decision(
+        reason, message, checkAgain, claimUid, claimVersion, needsAttention, finding);
   }
 
   /** Returns whether it is safe to act, which is when the reason is {@link Reason#SAFE}. */

@@ -38,11 +38,6 @@ final class FailureConfirmation {
               "Waiting for the next heartbeat, which shows that the monitor still runs")
           .withNeedsAttention(false);
 
-  private static final Decision WITHOUT_POLL_TIME =
-      Decisions.soon(
-          Reason.NO_HEARTBEAT,
-          "The heartbeat does not say when the volume was polled. Upgrade the health monitor, or set ReplacementPolicy.allowingMissingHeartbeat");
-
   /**
    * By PVC key, the renewal times of the heartbeats when a decision last waited for the monitor. A
    * decision is safe only after a further renewal, which shows that the monitor was running after
@@ -83,7 +78,11 @@ final class FailureConfirmation {
     // not help, so such a Lease is treated like a missing heartbeat.
     boolean needsHeartbeat = !heartbeats.mayLackHeartbeat(claim);
     if (needsHeartbeat && !holdsInEachNamespace(vouching, each -> hasPolledSince(due, each))) {
-      return Optional.of(WITHOUT_POLL_TIME);
+      return Optional.of(
+          Decisions.soon(
+              Reason.NO_HEARTBEAT,
+              "The heartbeat does not say when the volume was polled. Upgrade the health monitor, or set "
+                  + heartbeats.waivers()));
     }
     if (!holdsInEachNamespace(vouching, each -> wasRenewedSinceLastWait(claim, each))) {
       return Optional.of(AWAITS_HEARTBEAT);

@@ -13,6 +13,7 @@ import io.github.csihealth.reconcile.internal.claims.BackendContact;
 import io.github.csihealth.reconcile.internal.claims.LastPoll;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.Period;
+import io.github.csihealth.reconcile.internal.safety.Usability;
 import io.github.csihealth.reconcile.internal.view.ObservedClaims;
 import io.github.csihealth.reconcile.internal.view.ViewOptions;
 import java.time.Instant;
@@ -87,6 +88,21 @@ final class HeartbeatEvidence {
         listed, snapshot.isForbidden(Resource.HEARTBEATS), demand, options, claims, now);
   }
 
+  /** Returns the evidence of watched heartbeats, for an action on an unusable volume. */
+  static HeartbeatEvidence forAction(
+      Collection<Heartbeat> watched, ViewOptions options, ObservedClaims claims, Instant now) {
+    var demand =
+        new Demand(
+            Usability.UNUSABLE, /* isWaived= */ false, "trustWithoutHeartbeat on the watcher");
+    return new HeartbeatEvidence(
+        watched, /* isListForbidden= */ false, demand, options, claims, now);
+  }
+
+  /** The options that let health lack a heartbeat, for a message. */
+  String waivers() {
+    return demand.waivers();
+  }
+
   /** When each heartbeat was last renewed. */
   Set<Instant> renewals() {
     return heartbeats.stream().map(Heartbeat::renewTime).collect(toSet());
@@ -94,7 +110,7 @@ final class HeartbeatEvidence {
 
   private Freshness freshness(Claim claim) {
     return claims
-        .volumeOf(claim)
+        .volumeOrSubstitute(claim)
         .map(volume -> Freshness.of(claim, volume, heartbeats, trustedNamespaces, now))
         .orElse(Freshness.STALE);
   }

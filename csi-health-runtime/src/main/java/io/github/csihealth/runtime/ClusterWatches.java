@@ -1,5 +1,7 @@
 package io.github.csihealth.runtime;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.ClusterView;
@@ -10,8 +12,9 @@ import io.github.csihealth.runtime.internal.supervision.ProbeResults;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Runs the watches of a {@link HealthWatcher}, and feeds their objects to its view. One thread
@@ -27,15 +30,33 @@ final class ClusterWatches {
   private static final String WITHOUT_CSI_NODES =
       "the storage of pods is Unknown instead of healthy. Grant the permission, or set withoutCsiNodes()";
 
+  /**
+   * What one watch covers.
+   *
+   * @param namespace empty for the whole cluster
+   */
+  record Scope(Resource resource, String namespace) {}
+
   private final ClusterReader reader;
   private final ClusterView view;
   private final WatcherListeners listeners;
   private final InstantSource clock;
   private final Supervisor supervisor;
-  private final List<ListWatcher> informers = new CopyOnWriteArrayList<>();
+  private final String podSelector;
+  private final Map<Scope, ListWatcher> informers = new ConcurrentHashMap<>();
 
+  /**
+   * Creates no watch yet.
+   *
+   * @param podSelector a label selector; empty for all pods
+   */
   ClusterWatches(
-      ClusterReader reader, ClusterView view, WatcherListeners listeners, InstantSource clock) {
+      ClusterReader reader,
+      ClusterView view,
+      WatcherListeners listeners,
+      InstantSource clock,
+      String podSelector) {
+    this.podSelector = podSelector;
     this.reader = reader;
     this.view = view;
     this.listeners = listeners;
@@ -63,17 +84,13 @@ final class ClusterWatches {
   /**
    * Starts the watches of heartbeats and pods, and blocks until they are listed. Call it last, so
    * that no pod is ever seen without its PVCs and its CSINode.
-   *
-   * @param podSelector a label selector; empty for all pods
    */
-  void watchPodHealth(String podSelector) throws ApiException, InterruptedException {
+  void watchPodHealth() throws ApiException, InterruptedException {
     for (String namespace : reader.trustedNamespaces()) {
       watch(Resource.HEARTBEATS, namespace);
     }
     for (String namespace : reader.namespaces()) {
-      ListWatcher.Builder pods =
-          reader.informer(Resource.PODS, namespace).labelSelector(podSelector);
-      watch(Resource.PODS, namespace, pods);
+      watch(Resource.PODS, namespace);
     }
   }
 
@@ -102,11 +119,8 @@ final class ClusterWatches {
 
   private void watch(Resource resource, String namespace)
       throws ApiException, InterruptedException {
-    watch(resource, namespace, reader.informer(resource, namespace));
-  }
-
-  private void watch(Resource resource, String namespace, ListWatcher.Builder options)
-      throws ApiException, InterruptedException {
+    var scope = new Scope(resource, namespace);
+    ListWatcher.Builder options = builderFor(scope);
     try {
       options.checkAccess(reader.api(), supervisor);
     } catch (ApiException e) {
@@ -124,13 +138,18 @@ final class ClusterWatches {
             .onChange(supervisor.crashOnError(object -> observe(resource, object)))
             .onDelete(supervisor.crashOnError(id -> forget(resource, id)))
             .build(reader.api(), supervisor);
-    informers.add(informer);
+    informers.put(scope, informer);
     try {
       informer.start();
     } catch (ApiException e) {
-      informers.remove(informer);
+      informers.remove(scope);
       throw e;
     }
+  }
+
+  private ListWatcher.Builder builderFor(Scope scope) {
+    ListWatcher.Builder builder = reader.informer(scope.resource(), scope.namespace());
+    return scope.resource() == Resource.PODS ? builder.labelSelector(podSelector) : builder;
   }
 
   private void observe(Resource resource, JsonNode object) {
@@ -146,14 +165,45 @@ final class ClusterWatches {
     listeners.wake(resource);
   }
 
+  /**
+   * Reads an object from the API server, and returns whether the view has that version of it.
+   *
+   * @param namespace empty for a cluster-scoped object
+   */
+  boolean isCurrent(Resource resource, String namespace, String name)
+      throws ApiException, InterruptedException {
+    var own = new Scope(resource, namespace);
+    ListWatcher listed = list(builderFor(own).fieldSelector("metadata.name=" + name));
+    Scope watched =
+        informers.containsKey(own) ? own : new Scope(resource, ClusterReader.ALL_NAMESPACES);
+    return requireNonNull(informers.get(watched)).hasDelivered(listed, namespace, name);
+  }
+
+  /** Lists what each watch covers, and returns the first watch whose objects the view lacks. */
+  Optional<Scope> findOutdated() throws ApiException, InterruptedException {
+    for (Map.Entry<Scope, ListWatcher> watch : informers.entrySet()) {
+      ListWatcher listed = list(builderFor(watch.getKey()));
+      if (!watch.getValue().hasDelivered(listed)) {
+        return Optional.of(watch.getKey());
+      }
+    }
+    return Optional.empty();
+  }
+
+  private ListWatcher list(ListWatcher.Builder options) throws ApiException, InterruptedException {
+    ListWatcher lister = options.withoutManagedFields().build(reader.api(), supervisor);
+    lister.list();
+    return lister;
+  }
+
   /** Whether each watch works, or has worked within the grace period. */
   boolean areAllWorking() {
-    return informers.stream().allMatch(informer -> informer.isWatched(WATCH_GRACE));
+    return informers.values().stream().allMatch(informer -> informer.isWatched(WATCH_GRACE));
   }
 
   /** Fails if a watch has failed for too long, or if the shared supervisor has found a problem. */
   ProbeResult liveness() {
-    return informers.stream()
+    return informers.values().stream()
         .map(ListWatcher::liveness)
         .filter(result -> !result.isOk())
         .findFirst()
@@ -161,6 +211,6 @@ final class ClusterWatches {
   }
 
   void close() {
-    informers.forEach(ListWatcher::close);
+    informers.values().forEach(ListWatcher::close);
   }
 }

@@ -4,18 +4,19 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Stopwatch;
 import com.google.common.base.Ticker;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.LabelSelector;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.WorkloadHealth;
-import io.github.csihealth.reconcile.ActionGuard;
 import io.github.csihealth.reconcile.ClusterView;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.reconcile.PodOwner;
 import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.supervision.Durations;
 import io.github.csihealth.runtime.internal.supervision.ProbeResults;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import java.time.Duration;
@@ -29,21 +30,22 @@ import java.util.stream.Stream;
 
 /**
  * Watches volume health for an operator. It reports the storage health of pods and
- * PersistentVolumeClaims (PVCs), and decides whether a failed volume may be replaced. To carry out
- * the replacement, use {@link VolumeReplacer}.
+ * PersistentVolumeClaims (PVCs), decides whether a failure has lasted long enough to act on, and
+ * decides whether a failed volume may be replaced. To carry out the replacement, use {@link
+ * VolumeReplacer}.
  *
  * <pre>{@code
  * var health = HealthWatcher.builder(Fabric8.api(client)).trustHeartbeatsIn("storage").start();
  * health.onChange(pod -> reconcileOwnerOf(pod));
  * StatusCondition condition =
  *     health.ofPods("shop", "app=db").toCondition("StorageHealthy", generation, previous);
+ * boolean mayFailOver = health.mayActOnPod("shop", "db-0", Duration.ofMinutes(5)).isSafe();
  * var policy = ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE));
  * Decision decision = health.mayReplace("shop", "data-db-0", policy);
  * }</pre>
  *
  * <p>This is the recommended way to read health in an operator. Use {@link ClusterView} directly
- * only if you must do the I/O yourself. {@link ActionGuard} alone is enough only for actions that
- * touch no data, such as scaling.
+ * only if you must do the I/O yourself.
  *
  * <p>The guide lists the <a
  * href="https://github.com/csihealth/csi-health-sdk/blob/main/docs/acting-on-health.md#permissions">RBAC
@@ -60,6 +62,11 @@ public class HealthWatcher implements AutoCloseable {
   /** The driver name that stands for PersistentVolumes without {@code spec.csi}. */
   private static final String NON_CSI_DRIVER = "";
 
+  /** How long {@link #awaitCaughtUp} waits for the watches, and then for the listeners. */
+  private static final Duration CATCH_UP_LIMIT = Duration.ofMinutes(2);
+
+  private static final Duration CATCH_UP_INTERVAL = Duration.ofMillis(50);
+
   private final ClusterView view;
   private final ApiCaller api;
   private final InstantSource clock;
@@ -69,6 +76,7 @@ public class HealthWatcher implements AutoCloseable {
   private final WatcherListeners listeners;
   private final ClusterWatches watches;
   private final ReplacementChecker replacements;
+  private final ActionChecker actions;
   private volatile boolean isClosed;
 
   // Not private, and the class is not final, so that Spring can proxy it.
@@ -89,7 +97,8 @@ public class HealthWatcher implements AutoCloseable {
     var reader =
         new ClusterReader(api, namespaces, Set.copyOf(options.trustedNamespaces), supervisor);
     listeners = new WatcherListeners(view, this::refreshView, () -> isClosed, supervisor);
-    watches = new ClusterWatches(reader, view, listeners, clock);
+    watches = new ClusterWatches(reader, view, listeners, clock, options.podSelector);
+    actions = new ActionChecker(view, watches, clock, supervisor.log());
     replacements = new ReplacementChecker(view, reader, clock, supervisor.log());
   }
 
@@ -104,13 +113,13 @@ public class HealthWatcher implements AutoCloseable {
     return new Builder(requireNonNull(api, "api"));
   }
 
-  private void start(String podSelector) throws ApiException, InterruptedException {
+  private void start() throws ApiException, InterruptedException {
     watches.watchVolumesAndClaims();
     if (watchesPods) {
       if (watchesCsiNodes) {
         watches.watchCsiNodes();
       }
-      watches.watchPodHealth(podSelector);
+      watches.watchPodHealth();
       listeners.start();
     }
   }
@@ -161,9 +170,7 @@ public class HealthWatcher implements AutoCloseable {
    * or when its storage health changes. The listener runs on the watcher's thread, so it should
    * only schedule work. Exceptions that it throws are logged.
    *
-   * <p>The watcher is already running, and does not replay earlier changes to a new listener. So
-   * after you add the listener, reconcile everything once, or you can miss a fault that began
-   * before.
+   * <p>A new listener is first called for each pod whose storage already has a fault.
    *
    * @throws IllegalStateException if the watcher was built {@link Builder#withoutPods}
    */
@@ -177,7 +184,7 @@ public class HealthWatcher implements AutoCloseable {
    * that you can reconcile the owner. For the pods of a Deployment, the owner is the ReplicaSet.
    * The listener runs on the watcher's thread, so it should only schedule work.
    *
-   * <p>Earlier changes are not replayed, so reconcile each owner once after you add the listener.
+   * <p>A new listener is first called for the owners of the pods whose storage already has a fault.
    *
    * @throws IllegalStateException if the watcher was built {@link Builder#withoutPods}
    */
@@ -191,7 +198,7 @@ public class HealthWatcher implements AutoCloseable {
    * has updated its cache. The listener runs on the thread of the PVC watch, so it should only
    * schedule work.
    *
-   * <p>Existing PVCs are not replayed, so reconcile each PVC once after you add the listener.
+   * <p>Before this method returns, it calls the listener for each PVC that already has a fault.
    */
   public void onClaimChange(Consumer<Claim> listener) {
     listeners.addClaimListener(listener);
@@ -259,6 +266,62 @@ public class HealthWatcher implements AutoCloseable {
   }
 
   /**
+   * Decides whether the storage of a pod has been unusable for at least {@code minAge}. If the
+   * decision is safe, you may fail over, or take any other action that deletes no data. To replace
+   * a volume, use {@link VolumeReplacer}, which also rules out an outage and the loss of the only
+   * copy.
+   *
+   * <p>The storage is unusable if one of these objects reports that, and {@link Decision#finding}
+   * says which does. A fault keeps its age if its reason changes or if it worsens.
+   *
+   * <ul>
+   *   <li><b>A PVC of the pod</b> is {@code Inaccessible} or has {@code DataLoss}. That counts only
+   *       once a poll that began after the minimum age has found it again, and the monitor's
+   *       heartbeat has then been renewed. The first call for such a fault therefore always waits.
+   *       For a driver in {@link Builder#trustWithoutHeartbeat}, the age alone suffices.
+   *   <li><b>The pod</b> has one of those statuses for a volume, or <b>its CSINode</b> has {@code
+   *       StorageUnreachable} for the volume's driver. A kubelet has no heartbeat, so such a fault
+   *       proves only that the node has found it, and has stored no recovery since. If the kubelet
+   *       stops, or its calls to the driver fail, the fault stays and reaches the minimum age
+   *       although the volume may work again. The same holds for the fault that a node agent stores
+   *       on the pod.
+   * </ul>
+   *
+   * <p>If the decision is not safe, call again after {@link Decision#checkAgain}. That is empty
+   * only for {@code NOT_FAILED} and {@code NO_POD}, which last until {@link #onChange} reports the
+   * pod, and after {@link #close}. {@code NOT_FAILED} means that all health is known, as in {@link
+   * #ofPods}. If no fault is stored but health is not known, the reason is {@code STALE}, {@code
+   * NO_HEARTBEAT} or {@code INCOMPLETE_VIEW}.
+   *
+   * <p>The method reads from the watcher's cache. Only before a safe decision does it block, to
+   * read the pod and the object with the fault from the API server, so that a stalled watch cannot
+   * hide a recovery. If that fails, the decision is not safe.
+   *
+   * @throws IllegalArgumentException if {@code minAge} is negative, or the namespace is not watched
+   * @throws IllegalStateException if the watcher was built {@link Builder#withoutPods}
+   */
+  public Decision mayActOnPod(String namespace, String podName, Duration minAge) {
+    requirePods();
+    publishWatchState();
+    return unsafeIfClosed(actions.checkPod(namespace, podName, minAge));
+  }
+
+  /**
+   * Decides whether a PVC has been unusable for at least {@code minAge}, by the rules of {@link
+   * #mayActOnPod}. Only the PVC's own health counts, whether or not a pod uses it. {@code
+   * NOT_FAILED} and {@code NO_CLAIM} have no {@link Decision#checkAgain}, and {@link
+   * #onClaimChange} reports a new fault.
+   *
+   * @throws IllegalArgumentException if {@code minAge} is negative, or the namespace is not watched
+   * @throws IllegalStateException if the watcher was built {@link Builder#withoutPods}
+   */
+  public Decision mayActOnClaim(String namespace, String claimName, Duration minAge) {
+    requirePods();
+    publishWatchState();
+    return unsafeIfClosed(actions.checkClaim(namespace, claimName, minAge));
+  }
+
+  /**
    * Decides whether the volume of a PVC may be replaced. {@link ClusterView#checkReplacement} lists
    * the checks.
    *
@@ -301,13 +364,41 @@ public class HealthWatcher implements AutoCloseable {
         /* checkAgain= */ Optional.empty(),
         decision.claimUid(),
         decision.claimVersion(),
-        /* needsAttention= */ true);
+        /* needsAttention= */ true,
+        decision.finding());
+  }
+
+  /**
+   * Blocks until the watcher has every object as the API server stores it, and has called its
+   * listeners for all changes. This is for tests: call it after you change the cluster or advance
+   * the clock, and before you assert. It lists all watched resources, perhaps several times.
+   *
+   * @throws ApiException if a list fails
+   * @throws IllegalStateException if the watcher is closed, or has not caught up after two minutes
+   */
+  public void awaitCaughtUp() throws ApiException, InterruptedException {
+    var waiting = Stopwatch.createStarted();
+    while (true) {
+      checkState(!isClosed, "the watcher is closed");
+      Optional<ClusterWatches.Scope> outdated = watches.findOutdated();
+      if (outdated.isEmpty()) {
+        break;
+      }
+      checkState(
+          Durations.elapsed(waiting).compareTo(CATCH_UP_LIMIT) < 0,
+          "the watch of %s has not caught up. Check that it works, and that they do not change all the time",
+          outdated.get().resource());
+      Thread.sleep(CATCH_UP_INTERVAL);
+    }
+    checkState(
+        !watchesPods || listeners.awaitNotified(CATCH_UP_LIMIT),
+        "a listener has not returned. Do not block in a listener, or call awaitCaughtUp from one");
   }
 
   /**
    * Stops the watches. Afterwards, no listener is called, no pod's storage is reported healthy, and
-   * no replacement is safe. A {@link VolumeReplacer} then neither begins a replacement nor deletes
-   * a PVC. This method does not wait for a listener or a step of a replacement that is running.
+   * no decision is safe. A {@link VolumeReplacer} then neither begins a replacement nor deletes a
+   * PVC. This method does not wait for a listener or a step of a replacement that is running.
    */
   @Override
   public void close() {
@@ -371,8 +462,8 @@ public class HealthWatcher implements AutoCloseable {
 
     /**
      * Trusts the stored health of these drivers without a heartbeat, both for conditions and for
-     * replacement decisions. Use it if {@code csi-external-health-monitor-controller}, which
-     * publishes no heartbeat, writes that health.
+     * decisions. Use it if {@code csi-external-health-monitor-controller}, which publishes no
+     * heartbeat, writes that health.
      *
      * <p>The watcher then cannot detect that the sidecar has stopped, or that its calls fail: a PVC
      * without a condition counts as healthy, and an old failure counts as current. If a driver does
@@ -468,9 +559,10 @@ public class HealthWatcher implements AutoCloseable {
     }
 
     /**
-     * Watches only PVCs and PersistentVolumes, which saves memory and is enough for replacing
-     * volumes. The watcher's {@code ofPods}, {@code ofClaims}, {@code onChange} and {@code
-     * onOwnerChange} then throw {@link IllegalStateException}.
+     * Watches only PVCs and PersistentVolumes, and neither pods nor heartbeats, which saves memory
+     * and is enough for replacing volumes. The watcher's {@code ofPods}, {@code ofClaims}, {@code
+     * mayActOnPod}, {@code mayActOnClaim}, {@code onChange} and {@code onOwnerChange} then throw
+     * {@link IllegalStateException}.
      */
     public Builder withoutPods() {
       watchesPods = false;
@@ -513,7 +605,7 @@ public class HealthWatcher implements AutoCloseable {
     public HealthWatcher start() throws ApiException, InterruptedException {
       var watcher = new HealthWatcher(this);
       try {
-        watcher.start(podSelector);
+        watcher.start();
         return watcher;
       } catch (ApiException | InterruptedException | RuntimeException e) {
         watcher.close();

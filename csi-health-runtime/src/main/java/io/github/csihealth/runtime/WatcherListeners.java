@@ -12,10 +12,15 @@ import io.github.csihealth.runtime.internal.supervision.Durations;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import io.github.csihealth.runtime.internal.supervision.Threads;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -23,7 +28,8 @@ import java.util.function.Consumer;
 /**
  * Calls the listeners of a {@link HealthWatcher}. Pod and owner listeners run on this class's
  * listener thread, which also refreshes the view regularly. PVC listeners run on the thread of the
- * PVC watch. Any thread may add a listener, or call {@link #wake}.
+ * PVC watch. A new listener first receives the faults that are already stored. Any thread may add a
+ * listener, or call {@link #wake}.
  */
 final class WatcherListeners {
   /**
@@ -41,6 +47,16 @@ final class WatcherListeners {
   private final List<Consumer<Pod>> podListeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<PodOwner>> ownerListeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<Claim>> claimListeners = new CopyOnWriteArrayList<>();
+
+  /**
+   * Keeps a PVC listener from running on two threads at once, and from getting versions out of
+   * order.
+   */
+  private final Object claimListenerLock = new Object();
+
+  /** What the listener thread does after it has next reported the changes. */
+  private final BlockingQueue<Consumer<Supervisor.Task>> jobs = new LinkedBlockingQueue<>();
+
   private final Sleeper sleeper = new Sleeper();
   private final AtomicBoolean isRefreshRequested = new AtomicBoolean();
   private final Thread thread;
@@ -62,14 +78,37 @@ final class WatcherListeners {
 
   void addPodListener(Consumer<Pod> listener) {
     podListeners.add(listener);
+    schedule(task -> report(view.podsWithFaults(), List.of(listener), List.of(), task));
   }
 
   void addOwnerListener(Consumer<PodOwner> listener) {
     ownerListeners.add(listener);
+    schedule(task -> report(view.podsWithFaults(), List.of(), List.of(listener), task));
   }
 
   void addClaimListener(Consumer<Claim> listener) {
-    claimListeners.add(listener);
+    synchronized (claimListenerLock) {
+      claimListeners.add(listener);
+      view.claimsWithFaults().forEach(claim -> callListeners(List.of(listener), claim));
+    }
+  }
+
+  /**
+   * Waits until the view has been refreshed, and the pod and owner listeners have received its
+   * changes.
+   *
+   * @return false if that has not happened within the time limit
+   */
+  boolean awaitNotified(Duration limit) throws InterruptedException {
+    var notified = new CountDownLatch(1);
+    isRefreshRequested.set(true);
+    schedule(_ -> notified.countDown());
+    return notified.await(limit.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  private void schedule(Consumer<Supervisor.Task> job) {
+    jobs.add(job);
+    sleeper.wake();
   }
 
   void start() {
@@ -84,7 +123,9 @@ final class WatcherListeners {
   /** Calls the PVC listeners on this thread. Without a listener, the PVC is not parsed. */
   void notifyClaimListeners(JsonNode claim) {
     if (!claimListeners.isEmpty()) {
-      callListeners(claimListeners, Claim.fromTree(claim));
+      synchronized (claimListenerLock) {
+        callListeners(claimListeners, Claim.fromTree(claim));
+      }
     }
   }
 
@@ -105,12 +146,15 @@ final class WatcherListeners {
       while (!isClosed.getAsBoolean()) {
         task.expectProgressWithin(MAX_SLEEP);
         awaitWakeUp();
+        var dueJobs = new ArrayList<Consumer<Supervisor.Task>>();
+        jobs.drainTo(dueJobs);
         boolean wasRefreshRequested = isRefreshRequested.getAndSet(false);
         if (wasRefreshRequested || isRefreshDue(sinceRefresh)) {
           refreshView.run();
           sinceRefresh.reset().start();
         }
-        notifyPodAndOwnerListeners(task);
+        report(view.takeChangedPodsWithOwners(), podListeners, ownerListeners, task);
+        dueJobs.forEach(job -> job.accept(task));
       }
     }
   }
@@ -127,16 +171,19 @@ final class WatcherListeners {
     }
   }
 
-  private void notifyPodAndOwnerListeners(Supervisor.Task task) {
-    Map<Pod, Optional<PodOwner>> changed = view.takeChangedPodsWithOwners();
+  private void report(
+      Map<Pod, Optional<PodOwner>> changed,
+      List<Consumer<Pod>> ofPods,
+      List<Consumer<PodOwner>> ofOwners,
+      Supervisor.Task task) {
     for (Pod pod : changed.keySet()) {
       task.reportProgress();
-      callListeners(podListeners, pod);
+      callListeners(ofPods, pod);
     }
     List<PodOwner> owners = changed.values().stream().flatMap(Optional::stream).distinct().toList();
     for (PodOwner owner : owners) {
       task.reportProgress();
-      callListeners(ownerListeners, owner);
+      callListeners(ofOwners, owner);
     }
   }
 

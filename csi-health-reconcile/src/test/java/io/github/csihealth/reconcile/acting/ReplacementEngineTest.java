@@ -307,7 +307,8 @@ class ReplacementEngineTest {
             Optional.empty(),
             "uid",
             outdatedVersion,
-            /* needsAttention= */ false));
+            /* needsAttention= */ false,
+            /* finding= */ Optional.empty()));
     api.clearWrites();
     fixture.step(DATA, Kind.WAITING, Reason.INCOMPLETE_VIEW, "has changed");
     assertThat(api.writes()).isEmpty();
@@ -319,7 +320,13 @@ class ReplacementEngineTest {
     String version = shop.get(CLAIMS, DATA).at("/metadata/resourceVersion").asText();
     fixture.setDecision(
         new Decision(
-            Reason.SAFE, "", Optional.empty(), "uid", version, /* needsAttention= */ false));
+            Reason.SAFE,
+            "",
+            Optional.empty(),
+            "uid",
+            version,
+            /* needsAttention= */ false,
+            /* finding= */ Optional.empty()));
     fixture.step(DATA, Kind.RETAINING_VOLUME, Reason.SAFE, "Inaccessible/Fault");
     fixture.step(Kind.DELETING_CLAIM);
   }

@@ -34,6 +34,17 @@ public final class Decisions {
     return Optional.of(waitFor(Duration.between(now, end), Decision.Reason.SETTLING, message));
   }
 
+  /**
+   * Returns a {@code TOO_EARLY} decision that waits for the minimum age; empty once it is reached.
+   */
+  public static Optional<Decision> objectionToAge(Duration age, Duration minAge) {
+    if (age.compareTo(minAge) >= 0) {
+      return Optional.empty();
+    }
+    String message = "The failure has not lasted " + minAge.toSeconds() + "s yet";
+    return Optional.of(waitFor(minAge.minus(age), Decision.Reason.TOO_EARLY, message));
+  }
+
   /** Returns the ordinary wait before a retry, if an object has changed since it was read. */
   public static Decision afterConflict(String message) {
     return waitFor(CONFLICT_DELAY, Decision.Reason.INCOMPLETE_VIEW, message)

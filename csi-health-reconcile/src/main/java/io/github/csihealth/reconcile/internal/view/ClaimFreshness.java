@@ -3,14 +3,18 @@ package io.github.csihealth.reconcile.internal.view;
 import static io.github.csihealth.reconcile.internal.objects.ObjectKeys.key;
 
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +75,25 @@ public final class ClaimFreshness {
 
   public void setWatchesWorking(boolean areWorking) {
     areWatchesWorking = areWorking;
+  }
+
+  public boolean areWatchesWorking() {
+    return areWatchesWorking;
+  }
+
+  public Collection<Heartbeat> heartbeats() {
+    return Collections.unmodifiableCollection(heartbeats.values());
+  }
+
+  /** Returns why a decision must wait, given an unknown condition from any source. */
+  public static Reason reasonOf(HealthCondition<?> unknown) {
+    if (unknown.equals(STALE)) {
+      return Reason.STALE;
+    }
+    if (unknown.equals(NO_HEARTBEAT) || unknown.equals(NO_TRUSTED_NAMESPACE)) {
+      return Reason.NO_HEARTBEAT;
+    }
+    return Reason.INCOMPLETE_VIEW;
   }
 
   public void endGracePeriod(String claimKey) {

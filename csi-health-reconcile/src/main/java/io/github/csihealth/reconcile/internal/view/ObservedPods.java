@@ -9,6 +9,7 @@ import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Table;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
+import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.PodStorageHealth;
 import io.github.csihealth.model.PodStorageHealth.Finding;
@@ -17,12 +18,14 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.reconcile.PodStorageAges;
 import io.github.csihealth.reconcile.internal.safety.Delivery;
 import io.github.csihealth.reconcile.internal.safety.Owner;
+import io.github.csihealth.reconcile.internal.safety.UnusableOnNodes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +45,9 @@ public final class ObservedPods {
     /** The result of the last {@link #recompute}. */
     PodStorageHealth storedHealth;
 
+    /** The faults on the pod and its CSINode that make a volume unusable, from the same call. */
+    List<Finding> unusableOnNode = List.of();
+
     /** The result of the last {@link #publish}; null if the next result counts as a change. */
     @Nullable PodStorageHealth lastPublished;
 
@@ -58,6 +64,7 @@ public final class ObservedPods {
   private final ClaimFreshness freshness;
   private final FormerPods formerPods;
   private final PodStorageAges ages = new PodStorageAges();
+  private final UnusableOnNodes unusableOnNodes = new UnusableOnNodes();
   private final Table<String, String, Entry> byNamespaceAndName = HashBasedTable.create();
   private final SetMultimap<String, Entry> byClaim = LinkedHashMultimap.create();
   private final SetMultimap<String, Entry> byNode = LinkedHashMultimap.create();
@@ -104,6 +111,7 @@ public final class ObservedPods {
     if (entry != null) {
       unindex(entry);
       ages.forget(entry.pod.uid());
+      unusableOnNodes.forget(entry.pod.uid());
       var former = new OwnedPod(entry.pod, entry.owner);
       formerPods.add(former);
       markChanged(former);
@@ -159,6 +167,7 @@ public final class ObservedPods {
     PodStorageHealth storage = claims.storageOf(entry.pod, nodes.get(entry.pod.nodeName()));
     entry.storedHealth =
         delivery == Delivery.LIST ? ages.observeListed(storage, now) : ages.observe(storage, now);
+    entry.unusableOnNode = unusableOnNodes.observe(storage, now, delivery);
     publish(entry, now);
   }
 
@@ -219,10 +228,44 @@ public final class ObservedPods {
    * Brings the health of a pod up to date, and returns it. If the health has changed, this marks
    * the pod as changed.
    *
-   * @param pod a pod from {@link #inNamespace} or {@link #usersOf}
+   * @param pod a pod from {@link #get}, {@link #inNamespace} or {@link #usersOf}
    */
-  PodStorageHealth refreshHealth(Pod pod, Instant now) {
-    return publish(requireNonNull(byNamespaceAndName.get(pod.namespace(), pod.name())), now);
+  public PodStorageHealth refreshHealth(Pod pod, Instant now) {
+    return publish(entryOf(pod), now);
+  }
+
+  /** Returns the health of the PVC itself, without what pods and nodes report about it. */
+  public PodStorageHealth refreshHealth(Claim claim, Instant now) {
+    Pod standIn = WorkloadSelection.standIn(claim);
+    updateGracePeriods(standIn, now);
+    return withFreshness(standIn, claims.storageOf(standIn, /* node= */ null), now);
+  }
+
+  /**
+   * Returns the faults on a pod and its CSINode that make a volume unusable, each with the time at
+   * which the volume became so.
+   *
+   * @param pod a pod from {@link #get}
+   */
+  public List<Finding> unusableOnNode(Pod pod) {
+    return entryOf(pod).unusableOnNode;
+  }
+
+  private Entry entryOf(Pod pod) {
+    return requireNonNull(byNamespaceAndName.get(pod.namespace(), pod.name()));
+  }
+
+  /** Returns a pod if it has volumes and has not ended. */
+  public Optional<Pod> get(String namespace, String name) {
+    return Optional.ofNullable(byNamespaceAndName.get(namespace, name)).map(entry -> entry.pod);
+  }
+
+  /** Returns the pods for whose storage a fault is stored. */
+  public List<OwnedPod> withFaults() {
+    return byNamespaceAndName.values().stream()
+        .filter(entry -> entry.storedHealth.state() == HealthState.UNHEALTHY)
+        .map(entry -> new OwnedPod(entry.pod, entry.owner))
+        .toList();
   }
 
   /** Returns the part of a pod's health that concerns the PVCs with these names. */

@@ -137,7 +137,7 @@ public final class WorkloadSelection {
   }
 
   /** Returns a placeholder pod with only this PVC, and no node. */
-  private static Pod standIn(Claim claim) {
+  static Pod standIn(Claim claim) {
     var volume =
         new Pod.Volume(
             claim.name(), claim.name(), /* isEphemeral= */ false, /* inlineDriver= */ "");

@@ -1,15 +1,17 @@
 package io.github.csihealth.runtime.internal.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Remembers the UID and resource version of each object that a {@link ListWatcher} has seen, and
- * reports each real change or deletion to a listener. Only the thread that lists or watches uses
- * it.
+ * reports each real change or deletion to a listener. Only the thread that lists or watches changes
+ * it, but any thread may compare it. A change shows in a comparison only after the listener has
+ * returned.
  */
 final class KnownObjects {
 
@@ -40,7 +42,7 @@ final class KnownObjects {
   }
 
   private final Listener listener;
-  private final Map<Key, Revision> revisions = new HashMap<>();
+  private final Map<Key, Revision> revisions = new ConcurrentHashMap<>();
 
   KnownObjects(Listener listener) {
     this.listener = listener;
@@ -67,15 +69,26 @@ final class KnownObjects {
     if (current.equals(previous)) {
       return false;
     }
-    revisions.put(key, current);
     listener.onChange(key, object);
+    revisions.put(key, current);
     return true;
   }
 
   void remove(Key key) {
-    Revision last = revisions.remove(key);
+    Revision last = revisions.get(key);
     if (last != null) {
       listener.onDelete(key, new ObjectId(key.namespace(), key.name(), last.uid()));
+      revisions.remove(key);
     }
+  }
+
+  /** Whether both have the same revisions of the same objects. */
+  boolean matches(KnownObjects other) {
+    return revisions.equals(other.revisions);
+  }
+
+  /** Whether both have the same revision of this object, or both lack the object. */
+  boolean matches(KnownObjects other, Key key) {
+    return Objects.equals(revisions.get(key), other.revisions.get(key));
   }
 }

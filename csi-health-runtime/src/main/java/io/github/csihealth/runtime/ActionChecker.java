@@ -1,0 +1,104 @@
+package io.github.csihealth.runtime;
+
+import io.github.csihealth.model.PodStorageHealth.Finding;
+import io.github.csihealth.model.PodStorageHealth.Source;
+import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
+import io.github.csihealth.reconcile.ClusterView;
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.runtime.internal.client.Responses;
+import io.github.csihealth.runtime.internal.supervision.Log;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Gets a decision about an unusable pod or PVC from a {@link ClusterView}. A watch that has stalled
+ * can hide a recovery, so a safe decision stands only if the API server still has the objects that
+ * it rests on. This class is thread-safe.
+ */
+final class ActionChecker {
+  private static final Duration WAIT_FOR_WATCH = Duration.ofSeconds(1);
+  private static final Duration WAIT_AFTER_ERROR = Duration.ofSeconds(5);
+
+  /** An object that a decision rests on. The namespace is empty for a CSINode. */
+  private record Evidence(Resource resource, String namespace, String name) {}
+
+  private final ClusterView view;
+  private final ClusterWatches watches;
+  private final InstantSource clock;
+  private final Log log;
+
+  ActionChecker(ClusterView view, ClusterWatches watches, InstantSource clock, Log log) {
+    this.view = view;
+    this.watches = watches;
+    this.clock = clock;
+    this.log = log;
+  }
+
+  Decision checkPod(String namespace, String name, Duration minAge) {
+    Supplier<Decision> check = () -> view.checkPod(namespace, name, minAge, clock.instant());
+    Decision cached = check.get();
+    if (!cached.isSafe()) {
+      return cached;
+    }
+    var evidence = new ArrayList<>(List.of(new Evidence(Resource.PODS, namespace, name)));
+    Finding fault = cached.finding().orElseThrow();
+    if (fault.source() == Source.CONTROLLER) {
+      evidence.add(new Evidence(Resource.CLAIMS, namespace, fault.claimName()));
+    } else if (fault.source() == Source.NODE_STORAGE) {
+      view.pod(namespace, name)
+          .ifPresent(pod -> evidence.add(new Evidence(Resource.CSI_NODES, "", pod.nodeName())));
+    }
+    return confirm(cached, evidence, check);
+  }
+
+  Decision checkClaim(String namespace, String name, Duration minAge) {
+    Supplier<Decision> check = () -> view.checkClaim(namespace, name, minAge, clock.instant());
+    Decision cached = check.get();
+    if (!cached.isSafe()) {
+      return cached;
+    }
+    return confirm(cached, List.of(new Evidence(Resource.CLAIMS, namespace, name)), check);
+  }
+
+  /**
+   * Objects if the view lacks the current version of an object. Otherwise it decides again, because
+   * the view may have received that version only after the first decision.
+   */
+  private Decision confirm(Decision safe, List<Evidence> evidence, Supplier<Decision> check) {
+    for (Evidence object : evidence) {
+      try {
+        if (!watches.isCurrent(object.resource(), object.namespace(), object.name())) {
+          String message = "Waiting for the watch of %s to catch up with the API server";
+          return incomplete(safe, message.formatted(object.resource()), WAIT_FOR_WATCH)
+              .withNeedsAttention(false);
+        }
+      } catch (ApiException e) {
+        String problem = "cannot list " + object.resource();
+        log.warnThrottled(/* topic= */ problem + e.status(), problem + ": " + e.getMessage());
+        // A failed connection gets a fixed text, because its own message varies from call to call.
+        String cause =
+            Responses.hasNoStatus(e) ? "the API server does not respond" : e.getMessage();
+        return incomplete(safe, "The failure cannot be read again: " + cause, WAIT_AFTER_ERROR);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return incomplete(safe, "The thread was interrupted", WAIT_AFTER_ERROR);
+      }
+    }
+    return check.get();
+  }
+
+  private static Decision incomplete(Decision safe, String message, Duration checkAgain) {
+    return new Decision(
+        Decision.Reason.INCOMPLETE_VIEW,
+        message,
+        Optional.of(checkAgain),
+        safe.claimUid(),
+        safe.claimVersion(),
+        /* needsAttention= */ true,
+        safe.finding());
+  }
+}
