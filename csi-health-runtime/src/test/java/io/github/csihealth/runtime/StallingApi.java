@@ -1,19 +1,26 @@
 package io.github.csihealth.runtime;
 
 import io.github.csihealth.runtime.KubernetesApi.StreamingResponse;
-import io.github.csihealth.runtime.internal.client.ApiPaths;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.concurrent.CountDownLatch;
 
-/** Lets a test stall the watch of PVCs silently, as a dead connection does. */
+/** Lets a test stall the watch of one resource silently, as a dead connection does. */
 final class StallingApi extends StreamInterceptor {
   /** Reads of the watch return only while this latch is open. */
   private volatile CountDownLatch stall = new CountDownLatch(0);
 
+  private final String resource;
+
+  /** Can stall the watch of PVCs. */
   StallingApi(KubernetesApi api) {
+    this(api, "persistentvolumeclaims");
+  }
+
+  StallingApi(KubernetesApi api, String resource) {
     super(api);
+    this.resource = resource;
   }
 
   synchronized void setStalled(boolean isStalled) {
@@ -31,7 +38,7 @@ final class StallingApi extends StreamInterceptor {
   @Override
   public StreamingResponse stream(String path) throws IOException, InterruptedException {
     StreamingResponse response = super.stream(path);
-    if (!path.startsWith(ApiPaths.CLAIMS) || !isInformerWatch(path)) {
+    if (!path.contains("/" + resource + "?") || !isInformerWatch(path)) {
       return response;
     }
     var body =

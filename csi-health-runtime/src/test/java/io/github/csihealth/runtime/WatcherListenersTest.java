@@ -13,6 +13,7 @@ import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Listeners that throw, hang, or close their watcher. */
+/** What listeners receive, also if they throw, hang, or close their watcher. */
 @Timeout(600)
 @Execution(ExecutionMode.CONCURRENT)
 class WatcherListenersTest {
@@ -62,6 +63,66 @@ class WatcherListenersTest {
     eventually("it is ready", () -> watcher.readiness().isOk());
     watcher.close();
     assertThat(watcher.liveness()).isEqualTo(new ProbeResult(false, "stopped"));
+  }
+
+  @Test
+  void aNewListenerReceivesTheFaultsThatAreAlreadyStoredAndNoOtherListenerDoes() throws Exception {
+    fixture.addReplica("db-0");
+    fixture.addReplica("db-1");
+    cluster.monitor().report("shop", "data-db-1", DEGRADED, "Slow");
+    HealthWatcher watcher = fixture.startMonitorAndWatcher();
+    watcher.awaitCaughtUp();
+    var calls = new CopyOnWriteArrayList<String>();
+
+    watcher.onClaimChange(claim -> calls.add("PVC " + claim.name()));
+    watcher.onChange(pod -> calls.add("pod " + pod.name()));
+    watcher.onOwnerChange(owner -> calls.add("owner " + owner.name()));
+    watcher.onClaimChange(_ -> {});
+    watcher.onChange(_ -> {});
+    watcher.onOwnerChange(_ -> {});
+    watcher.awaitCaughtUp();
+
+    assertThat(calls).containsExactly("PVC data-db-1", "pod db-1", "owner db");
+  }
+
+  @Test
+  void awaitCaughtUpWaitsForTheListenersAlsoIfOnlyTheTimeHasChanged() throws Exception {
+    fixture.addReplica("db-0");
+    HealthWatcher watcher = fixture.startMonitorAndWatcher();
+    cluster.monitor().kill();
+    watcher.awaitCaughtUp();
+    var reasons = new CopyOnWriteArrayList<String>();
+    watcher.onChange(_ -> reasons.add(fixture.condition().reason()));
+
+    fixture.clock().advance(Duration.ofMinutes(2));
+    watcher.awaitCaughtUp();
+
+    assertThat(reasons).containsExactly("HealthStale");
+  }
+
+  @Test
+  void awaitCaughtUpWaitsForCreationsAndDeletionsAlsoWithoutPods() throws Exception {
+    HealthWatcher watcher = fixture.startWatcher(fixture.builder().withoutPods());
+    cluster.bindNewClaims();
+    for (int i = 0; i < 5; i++) {
+      fixture.addClaim("shop", "data-" + i);
+      watcher.awaitCaughtUp();
+      assertThat(watcher.claim("shop", "data-" + i)).isPresent();
+      server.delete("persistentvolumeclaims", "shop", "data-" + i);
+      cluster.sync();
+      watcher.awaitCaughtUp();
+      assertThat(watcher.claim("shop", "data-" + i)).isEmpty();
+    }
+  }
+
+  @Test
+  void awaitCaughtUpIgnoresThePodsThatTheSelectorExcludes() throws Exception {
+    HealthWatcher watcher = fixture.startWatcher(fixture.builder().podSelector("app=web"));
+    fixture.addReplica("db-0");
+    watcher.awaitCaughtUp();
+
+    assertThat(watcher.mayActOnPod("shop", "db-0", Duration.ZERO).message())
+        .contains("There is no pod shop/db-0", "podSelector");
   }
 
   @Test

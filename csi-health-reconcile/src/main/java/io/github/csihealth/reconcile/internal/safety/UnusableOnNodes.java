@@ -42,7 +42,7 @@ public final class UnusableOnNodes {
   public List<Finding> observe(PodStorageHealth storage, Instant now, Delivery delivery) {
     Map<Part, List<Finding>> worstFirst =
         storage.findings().stream()
-            .filter(UnusableOnNodes::isStoredOnPodOrCsiNode)
+            .filter(finding -> NODE_SOURCES.contains(finding.source()))
             .collect(groupingBy(Part::of, LinkedHashMap::new, Collectors.toList()));
     Map<Part, Map<VolumeHealthStatusType, Instant>> starts =
         ages.observe(
@@ -60,11 +60,6 @@ public final class UnusableOnNodes {
       }
     }
     return List.copyOf(unusable);
-  }
-
-  /** Excludes the reports of csi-addons, which are on the PVC and have a time of their own. */
-  private static boolean isStoredOnPodOrCsiNode(Finding finding) {
-    return NODE_SOURCES.contains(finding.source()) && finding.lastChecked() == null;
   }
 
   public void forget(String podUid) {
