@@ -5,8 +5,7 @@
  * <p>Most users should start with {@code csi-health-runtime}, which runs these rules on a
  * Kubernetes client. To write health to PersistentVolumeClaims with your own I/O, use {@link
  * io.github.csihealth.reconcile.ClaimHealthController} or {@link
- * io.github.csihealth.reconcile.ClaimHealthWriter}. To check how long a volume has failed, use
- * {@link io.github.csihealth.reconcile.ActionGuard}. The package {@link
+ * io.github.csihealth.reconcile.ClaimHealthWriter}. The package {@link
  * io.github.csihealth.reconcile} explains which type to use when.
  */
 module io.github.csihealth.reconcile {

@@ -24,7 +24,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -110,15 +109,14 @@ final class ActionDecider {
     return decisions.isEmpty() ? withoutFault(health).about(claim) : decisions.getFirst();
   }
 
-  /** Returns a decision for each PVC that stores a fault that makes its volume unusable. */
+  /** Returns a decision for each fault on a PVC that makes its volume unusable, worst first. */
   private List<Decision> checkClaims(
       String namespace, PodStorageHealth health, Duration minAge, Instant now) {
     var decisions = new ArrayList<Decision>();
-    var checkedClaims = new HashSet<String>();
-    for (Finding finding : health.findings()) { // The worst finding of each PVC comes first.
+    for (Finding finding : health.findings()) {
       boolean isUnusable =
           finding.source() == Source.CONTROLLER && Usability.UNUSABLE.contains(finding.severity());
-      if (isUnusable && checkedClaims.add(finding.claimName())) {
+      if (isUnusable) {
         Claim claim = claims.get(key(namespace, finding.claimName())).orElseThrow();
         decisions.add(checkFaultOnClaim(claim, finding, minAge, now));
       }

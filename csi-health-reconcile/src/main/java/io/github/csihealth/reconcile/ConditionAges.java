@@ -23,9 +23,9 @@ import java.util.Optional;
  * Optional<Instant> since = ages.since(claim, INACCESSIBLE);
  * }</pre>
  *
- * <p>Use it to show or log an age. To act on one, use {@link ActionGuard#checkAge}, which also
- * rejects health that may have been copied. To replace a volume, use {@code VolumeReplacer} in
- * {@code csi-health-runtime}: an age alone does not rule out an outage or a dead monitor.
+ * <p>Use it to show or log an age. An age also grows while nobody checks the volume, so to act on a
+ * fault, use {@code HealthWatcher.mayActOnClaim} or {@code VolumeReplacer} in {@code
+ * csi-health-runtime}.
  *
  * <p>An age errs on the short side, because operators delete PVCs based on it:
  *

@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
  * }</pre>
  *
  * <p>Use it to show or log ages if you have your own informers. {@code HealthWatcher} in {@code
- * csi-health-runtime} already tracks them. An age alone does not make it safe to delete anything.
- * This class is thread-safe.
+ * csi-health-runtime} already tracks them. An age also grows while nobody checks the volume, so to
+ * act on a fault, use its {@code mayActOnPod}. This class is thread-safe.
  */
 public final class PodStorageAges {
 

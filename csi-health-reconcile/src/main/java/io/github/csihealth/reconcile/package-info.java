@@ -36,10 +36,10 @@
  *       a {@link ReplacementPolicy}. To get only the decision, use {@code
  *       HealthWatcher.mayReplace}.
  *   <li>To show the storage health of a workload, use {@code HealthWatcher} in the same module.
- *   <li>Before an action that touches no data and can be undone, such as scaling up, use {@link
- *       ActionGuard#checkAge}. It proves only that a failure has lasted long enough.
+ *   <li>Before a failover, or any other action that deletes no data, use {@code
+ *       HealthWatcher.mayActOnPod} or {@code mayActOnClaim}.
  *   <li>To show or log when a failure began, use {@link ConditionAges} for a PVC, or {@link
- *       PodStorageAges} for a pod. An age alone does not make it safe to delete anything.
+ *       PodStorageAges} for a pod. An age alone does not make it safe to act.
  *   <li>To check that a running monitor still maintains a PVC's health, use {@link Freshness}.
  * </ul>
  *

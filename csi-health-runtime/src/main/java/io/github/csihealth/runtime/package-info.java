@@ -67,9 +67,6 @@
  *   <li>If you must replace volumes with your own I/O, feed a {@link
  *       io.github.csihealth.reconcile.ClusterView} and run a {@link
  *       io.github.csihealth.reconcile.ReplacementEngine}.
- *   <li>If your action touches no data, such as scaling, the age of the failure is enough: use
- *       {@link io.github.csihealth.reconcile.ActionGuard}. It does not know whether its input is
- *       complete or fresh, so do not delete anything based on it.
  *   <li>If you only need to know how long a condition has lasted, use {@link
  *       io.github.csihealth.reconcile.ConditionAges}.
  * </ul>

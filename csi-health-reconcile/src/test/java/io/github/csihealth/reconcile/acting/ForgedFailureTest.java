@@ -175,6 +175,7 @@ class ForgedFailureTest {
     private final Result result;
     private final ClaimHealthController monitor;
     private boolean wasSafe;
+    private boolean wasActionSafe;
 
     Simulation(Setup setup, Result result) {
       this.setup = setup;
@@ -200,6 +201,7 @@ class ForgedFailureTest {
         forgeIfItIs(Moment.AFTER_EACH_PATCH); // The first forgery follows no patch.
         run(/* seconds= */ 50);
       }
+      assertThat(wasActionSafe).as("mayActOnClaim agrees in %s", setup).isEqualTo(wasSafe);
       return wasSafe;
     }
 
@@ -214,6 +216,10 @@ class ForgedFailureTest {
       wasSafe |=
           shop.check(DATA, POLICY).isSafe()
               || shop.check(DATA, POLICY.allowingMissingHeartbeat()).isSafe();
+      if (result != Result.DATA_LOSS_WITH_A_FAILED_CHECK) { // That volume really is unusable.
+        wasActionSafe |=
+            shop.view().checkClaim("shop", DATA, Duration.ofMinutes(5), shop.now()).isSafe();
+      }
     }
 
     private void watchClaims() {

@@ -12,7 +12,6 @@ import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
-import io.github.csihealth.reconcile.ActionGuard;
 import io.github.csihealth.reconcile.ConditionAges;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementPolicy;
@@ -104,13 +103,12 @@ class InferredDeletionTest {
   }
 
   @Test
-  void aGuardDoesNotActOnItButItsAgeCanBeRead() {
+  void noActionRestsOnItButItsAgeCanBeRead() {
     storeAndPassMinutes(DATA, 60, INFERRED);
     Claim claim = Claim.fromTree(shop.get(CLAIMS, DATA));
-    var guard = new ActionGuard();
-    guard.observeListed(claim, shop.now());
-    assertThat(guard.checkAge(claim, Set.of(INACCESSIBLE), Duration.ZERO, shop.now()).reason())
-        .isEqualTo(Reason.STALE);
+    shop.view().setDriversWithoutHeartbeat(Set.of(Shop.DRIVER));
+    assertThat(shop.view().checkClaim("shop", DATA, Duration.ZERO, shop.now()).message())
+        .contains("no longer finds the volume, but has not reported a fault");
 
     var ages = new ConditionAges();
     ages.observe(claim, shop.now());
