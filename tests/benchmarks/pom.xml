@@ -24,6 +24,10 @@
     </dependency>
     <dependency>
       <groupId>io.github.csihealth</groupId>
+      <artifactId>csi-health-runtime</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.csihealth</groupId>
       <artifactId>csi-health-testkit</artifactId>
     </dependency>
     <dependency>
