@@ -54,10 +54,6 @@ record HealthMethod(ServerMethodDefinition<?, ?> definition, int capability) {
     }
   }
 
-  String serviceName() {
-    return String.valueOf(definition.getMethodDescriptor().getServiceName());
-  }
-
   /**
    * Returns the driver's service with these methods added, and with their capabilities advertised.
    * The driver may have its own generated CSI classes, so its GetCapabilities responses are

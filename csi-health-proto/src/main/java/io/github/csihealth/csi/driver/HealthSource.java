@@ -20,9 +20,9 @@ public interface HealthSource<T> {
    * These faults often reach you as an error of your backend's client, which you must catch:
    *
    * <ul>
-   *   <li>A volume that your driver has created was deleted on the backend. Return {@code
-   *       Inaccessible/VolumeNotFound}, from both {@link HealthService#volumes volumes} and {@link
-   *       HealthService#list list}.
+   *   <li>The backend does not have the volume. Return empty from {@link HealthService#volumes
+   *       volumes}, and set {@link HealthService#createdVolumes createdVolumes}, so that the
+   *       service reports a deleted volume.
    *   <li>The node cannot reach the backend. Return {@code STORAGE_UNREACHABLE} from {@link
    *       HealthService#storage storage}, and {@code INACCESSIBLE} from {@link
    *       HealthService#nodeVolumes nodeVolumes} for each volume that the node cannot use.

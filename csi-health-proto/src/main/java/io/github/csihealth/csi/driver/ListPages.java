@@ -2,7 +2,6 @@ package io.github.csihealth.csi.driver;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import com.google.common.collect.ImmutableMap;
 import com.google.common.primitives.Ints;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
@@ -58,13 +57,13 @@ final class ListPages {
   }
 
   /** The most recently used lists that have more than one page, by the key in their tokens. */
-  private final Cache<String, ImmutableMap<String, VolumeHealthReport>> lists =
+  private final Cache<String, Listing> lists =
       CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(MAX_LISTS).build();
 
-  private final SourceCalls<ImmutableMap<String, VolumeHealthReport>> source;
+  private final Listing.Source source;
   private final ListedFindings findings;
 
-  ListPages(SourceCalls<ImmutableMap<String, VolumeHealthReport>> source, ListedFindings findings) {
+  ListPages(Listing.Source source, ListedFindings findings) {
     this.findings = findings;
     this.source = source;
   }
@@ -81,15 +80,17 @@ final class ListPages {
         continueList(PageToken.parse(request.getStartingToken()), maxEntries));
   }
 
-  private ControllerListVolumeHealthResponse startList(
-      ImmutableMap<String, VolumeHealthReport> volumes, int maxEntries) {
+  private ControllerListVolumeHealthResponse startList(Listing volumes, int maxEntries) {
     var start = new PageToken(UUID.randomUUID().toString(), /* position= */ 0);
     return buildPage(start, volumes, maxEntries);
   }
 
   private ControllerListVolumeHealthResponse continueList(PageToken start, int maxEntries) {
     var volumes = lists.getIfPresent(start.listKey());
-    if (volumes == null || start.position() < 0 || start.position() >= volumes.size()) {
+    if (volumes == null || volumes.isOutdated().getAsBoolean()) {
+      throw invalidToken();
+    }
+    if (start.position() < 0 || start.position() >= volumes.reports().size()) {
       throw invalidToken();
     }
     return buildPage(start, volumes, maxEntries);
@@ -97,9 +98,9 @@ final class ListPages {
 
   /** Builds the page at a position, and stores the list if another page follows. */
   private ControllerListVolumeHealthResponse buildPage(
-      PageToken start, ImmutableMap<String, VolumeHealthReport> volumes, int maxEntries) {
+      PageToken start, Listing volumes, int maxEntries) {
     return fillPage(
-        volumes.entrySet().asList().subList(start.position(), volumes.size()),
+        volumes.reports().entrySet().asList().subList(start.position(), volumes.reports().size()),
         findings::toListEntry,
         maxEntries,
         nextIndex -> {

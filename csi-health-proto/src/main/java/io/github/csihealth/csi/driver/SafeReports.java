@@ -86,22 +86,19 @@ final class SafeReports {
     return Maps.filterKeys(volumes, volumeId -> !Strings.isNullOrEmpty(volumeId));
   }
 
-  /** Returns the sanitized reports of the volumes that are not healthy. */
-  ImmutableMap<String, VolumeHealthReport> sanitizeAndDropHealthy(
+  /** Returns the sanitized reports of all volumes. */
+  ImmutableMap<String, VolumeHealthReport> sanitizeVolumes(
       Map<String, VolumeHealthReport> volumes) {
-    var unhealthy = ImmutableMap.<String, VolumeHealthReport>builder();
+    var sanitized = ImmutableMap.<String, VolumeHealthReport>builder();
     volumes.forEach((volumeId, report) -> {
       requireNonNull(
           report,
           () ->
               "the source returned null for volume %s; use VolumeHealthReport.HEALTHY, or UNKNOWN if its check failed"
                   .formatted(volumeId));
-      VolumeHealthReport safe = sanitizeVolume(volumeId, report);
-      if (!safe.equals(VolumeHealthReport.HEALTHY)) {
-        unhealthy.put(volumeId, safe);
-      }
+      sanitized.put(volumeId, sanitizeVolume(volumeId, report));
     });
-    return unhealthy.build();
+    return sanitized.build();
   }
 
   /** Returns a volume's report without secrets, and logs its repairs and truncations. */

@@ -1,11 +1,10 @@
 package io.github.csihealth.csi.driver;
 
 import com.google.common.base.Ticker;
-import com.google.common.collect.ImmutableMap;
-import io.github.csihealth.model.VolumeHealthReport;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,34 +19,36 @@ final class SharedScan {
    */
   private static final Duration MAX_AGE = Duration.ofMinutes(1);
 
-  private record Scan(
-      CompletableFuture<ImmutableMap<String, VolumeHealthReport>> unhealthy, long startNanos) {
+  private record Call(CompletableFuture<Listing> listing, long startNanos) {
     boolean isOutdatedAt(long nowNanos) {
+      if (listing.state() == Future.State.SUCCESS && listing.join().isOutdated().getAsBoolean()) {
+        return true;
+      }
       return nowNanos - startNanos > MAX_AGE.toNanos();
     }
   }
 
-  private final SourceCalls<ImmutableMap<String, VolumeHealthReport>> source;
+  private final Listing.Source source;
   private final Ticker ticker;
-  private volatile @Nullable Scan latest;
+  private volatile @Nullable Call latest;
 
-  SharedScan(SourceCalls<ImmutableMap<String, VolumeHealthReport>> source, Ticker ticker) {
+  SharedScan(Listing.Source source, Ticker ticker) {
     this.source = source;
     this.ticker = ticker;
   }
 
   /**
-   * Returns the reports of the unhealthy volumes for the page that starts at this token, from a new
-   * call or from the latest one.
+   * Returns the reports for the page that starts at this token, from a new call or from the latest
+   * one.
    */
-  CompletableFuture<ImmutableMap<String, VolumeHealthReport>> startOrReuse(String startingToken) {
+  CompletableFuture<Listing> startOrReuse(String startingToken) {
     long now = ticker.read();
-    Scan scan = latest;
+    Call scan = latest;
     boolean isFirstPage = startingToken.isEmpty();
     if (isFirstPage || scan == null || scan.isOutdatedAt(now)) {
-      scan = new Scan(source.call(HealthRequest.withoutVolume(Map.of())), now);
+      scan = new Call(source.call(HealthRequest.withoutVolume(Map.of())), now);
       latest = scan;
     }
-    return scan.unhealthy();
+    return scan.listing();
   }
 }

@@ -2,16 +2,20 @@ package io.github.csihealth.csi.driver;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.ImmutableMap;
+import com.google.common.base.Ticker;
+import com.google.common.collect.Comparators;
 import io.github.csihealth.csi.internal.calls.SourceThreads;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.grpc.Context;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Connects each kind of {@link HealthSource} to the steps that prepare its results for a response:
@@ -20,8 +24,16 @@ import java.util.function.BiFunction;
  *
  * <p>The steps remember conditions for later calls, so they are skipped for a call that has timed
  * out. They run on the threads of the calls, concurrently for different requests.
+ *
+ * @param threads runs the calls
+ * @param backgroundThreads runs the calls that no RPC has started
  */
-final class SourcePipelines {
+record SourcePipelines(
+    SourceThreads threads, SourceThreads backgroundThreads, Ticker ticker, Duration timeout) {
+
+  /** The advice for the author of a source for one volume that returns null. */
+  static final String VOLUME_ADVICE =
+      "return Optional.empty() for a volume that the driver does not know, and throw if the check failed";
 
   /** The only key of the storage source, which has one report for all backends. */
   private static final String STORAGE_KEY = "";
@@ -32,78 +44,107 @@ final class SourcePipelines {
    */
   private record VolumeKey(String volumeId, String publishPath) {}
 
-  private final SourceThreads threads;
-  private final Duration timeout;
+  /** The running lookups that follow a call of the list source. */
+  private record Lookups<T>(CompletableFuture<T> result) {}
 
-  SourcePipelines(SourceThreads threads, Duration timeout) {
-    this.threads = threads;
-    this.timeout = timeout;
+  /** Receives the redacted report of a call for one volume, or empty if it does not exist. */
+  interface VolumeListener {
+    void accept(String volumeId, Optional<VolumeHealthReport> report, long startNanos);
   }
 
-  /**
-   * Returns the calls of {@link HealthService#volumes}, which also keep {@code listed} up to date.
-   */
+  /** The steps that follow a call of a source, which has begun at {@code startNanos}. */
+  private interface Steps<R, T> {
+    T apply(HealthRequest request, R result, long startNanos);
+  }
+
+  /** Returns pipelines whose calls run on the background threads, with this timeout. */
+  SourcePipelines inBackground(Duration timeout) {
+    return new SourcePipelines(backgroundThreads, backgroundThreads, ticker, timeout);
+  }
+
+  /** Returns the calls of {@link HealthService#volumes}. */
   SourceCalls<Optional<VolumeFindings>> forControllerVolumes(
-      HealthSource<Optional<VolumeHealthReport>> source, ListedFindings listed) {
-    return forVolumes("volumes", source, listed::recordVolume);
+      HealthSource<Optional<VolumeHealthReport>> source, VolumeListener onResult) {
+    return forVolumes("volumes", source, onResult);
   }
 
   /** Returns the calls of {@link HealthService#nodeVolumes}. */
   SourceCalls<Optional<VolumeFindings>> forNodeVolumes(
       HealthSource<Optional<VolumeHealthReport>> source) {
-    return forVolumes("nodeVolumes", source, /* onResult= */ (volumeId, report) -> {});
+    return forVolumes("nodeVolumes", source, /* onResult= */ (volumeId, report, start) -> {});
   }
 
   /**
    * Returns the calls of a source for single volumes. Their result is empty if the volume does not
    * exist.
-   *
-   * @param onResult receives the volume ID and the redacted report
    */
   private SourceCalls<Optional<VolumeFindings>> forVolumes(
-      String name,
-      HealthSource<Optional<VolumeHealthReport>> source,
-      BiConsumer<String, Optional<VolumeHealthReport>> onResult) {
+      String name, HealthSource<Optional<VolumeHealthReport>> source, VolumeListener onResult) {
     var log = new ProblemLog(name);
     var lastFindings = new LastFindings<VolumeKey, VolumeHealthReport>(VolumeHealthReport::after);
     return connect(
         name,
         source,
-        "return Optional.empty() for a volume that the driver does not know, and throw if the check failed",
-        (request, report) -> {
+        VOLUME_ADVICE,
+        (request, report, startNanos) -> {
           String volumeId = request.volumeId();
           var key = new VolumeKey(volumeId, request.volumePublishPath());
           if (report.isEmpty()) {
             lastFindings.forget(key);
-            onResult.accept(volumeId, Optional.empty());
+            onResult.accept(volumeId, Optional.empty(), startNanos);
             return Optional.empty();
           }
           VolumeHealthReport current =
               new SafeReports(request, log).sanitizeVolume(volumeId, report.get());
-          onResult.accept(volumeId, Optional.of(current));
+          onResult.accept(volumeId, Optional.of(current), startNanos);
           VolumeHealthReport withRepeats = lastFindings.recordAndRepeatEarlier(key, current);
           return Optional.of(VolumeFindings.of(volumeId, current, withRepeats));
         });
   }
 
   /**
-   * Returns the calls of {@link HealthService#list}. Their result omits healthy volumes, and is
-   * recorded in {@code listed}.
+   * Returns a function that calls {@link HealthService#list}, and then looks up the omitted
+   * volumes. The lookups are not part of the source's call, so one that hangs cannot fail the list.
+   *
+   * @param lookupTime how long to wait for the lookups, if the timeout leaves that much
+   * @param lastStep runs after the lookups, once for all requests that share the call
    */
-  SourceCalls<ImmutableMap<String, VolumeHealthReport>> forList(
-      HealthSource<Map<String, VolumeHealthReport>> source, ListedFindings listed) {
+  <T> Function<HealthRequest, CompletableFuture<T>> forList(
+      HealthSource<Map<String, VolumeHealthReport>> source,
+      @Nullable CreatedVolumes created,
+      OmittedVolumes omitted,
+      Duration lookupTime,
+      Function<Scan, T> lastStep) {
     var log = new ProblemLog("list");
-    return connect(
-        "list",
-        source,
-        "return an empty map if all volumes are healthy, and throw if the check failed",
-        (request, reports) -> {
-          var safeReports = new SafeReports(request, log);
-          var unhealthy =
-              safeReports.sanitizeAndDropHealthy(safeReports.dropReportsWithoutId(reports));
-          listed.recordList(unhealthy);
-          return unhealthy;
-        });
+    var calls =
+        new SourceCalls<Lookups<T>>(
+            "list",
+            request -> {
+              long startNanos = ticker.read();
+              Context context = Context.current();
+              Map<String, VolumeHealthReport> reports =
+                  requireResult(
+                      source.get(request),
+                      "return an empty map if all volumes are healthy, and throw if the check failed");
+              Set<String> ids = created == null ? Set.of() : created.copyForList();
+              return () -> {
+                var safeReports = new SafeReports(request, log);
+                var sanitized =
+                    safeReports.sanitizeVolumes(safeReports.dropReportsWithoutId(reports));
+                Duration remaining = timeout.minusNanos(ticker.read() - startNanos);
+                return new Lookups<>(
+                    omitted
+                        .lookUp(
+                            new Scan(sanitized, ids, startNanos),
+                            request,
+                            context,
+                            Comparators.min(lookupTime, remaining))
+                        .thenApply(lastStep));
+              };
+            },
+            threads,
+            timeout);
+    return request -> calls.call(request).thenCompose(Lookups::result);
   }
 
   /** Returns the calls of {@link HealthService#storage}. */
@@ -115,7 +156,7 @@ final class SourcePipelines {
         "storage",
         source,
         "return StorageHealthReport.HEALTHY if the storage is healthy, and UNKNOWN if the check failed",
-        (request, report) -> {
+        (request, report, startNanos) -> {
           StorageHealthReport current = new SafeReports(request, log).sanitizeStorage(report);
           StorageHealthReport withRepeats =
               lastFindings.recordAndRepeatEarlier(STORAGE_KEY, current);
@@ -130,19 +171,21 @@ final class SourcePipelines {
    * @param insteadOfNull the advice for the author of a source that returns null
    */
   private <R, T> SourceCalls<T> connect(
-      String name,
-      HealthSource<R> source,
-      String insteadOfNull,
-      BiFunction<HealthRequest, R, T> steps) {
+      String name, HealthSource<R> source, String insteadOfNull, Steps<R, T> steps) {
     requireNonNull(source, "source");
     return new SourceCalls<>(
         name,
         request -> {
-          R result = source.get(request);
-          requireNonNull(result, () -> "the source returned null; " + insteadOfNull);
-          return () -> steps.apply(request, result);
+          long startNanos = ticker.read();
+          R result = requireResult(source.get(request), insteadOfNull);
+          return () -> steps.apply(request, result, startNanos);
         },
         threads,
         timeout);
+  }
+
+  /** Returns the result of a source, or fails with this advice if it is null. */
+  static <R> R requireResult(R result, String insteadOfNull) {
+    return requireNonNull(result, () -> "the source returned null; " + insteadOfNull);
   }
 }

@@ -6,7 +6,6 @@ import com.google.common.collect.ImmutableMap;
 import io.github.csihealth.csi.FakeTicker;
 import io.github.csihealth.csi.internal.calls.SharedCalls.Completion;
 import io.github.csihealth.csi.internal.calls.SourceThreads;
-import io.github.csihealth.model.VolumeHealthReport;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -15,12 +14,12 @@ class SharedScanTest {
   void aPageThatIsRequestedMoreThanAMinuteLaterGetsANewScan() {
     var ticker = new FakeTicker();
     var source =
-        new SourceCalls<ImmutableMap<String, VolumeHealthReport>>(
+        new SourceCalls<Listing>(
             "list",
-            request -> Completion.of(ImmutableMap.of()),
+            request -> Completion.of(Listing.of(ImmutableMap.of())),
             new SourceThreads(Runnable::run),
             Duration.ofDays(1));
-    var scan = new SharedScan(source, ticker);
+    var scan = new SharedScan(source::call, ticker);
     var ofFirstPage = scan.startOrReuse(/* startingToken= */ "");
 
     ticker.advance(Duration.ofSeconds(60));

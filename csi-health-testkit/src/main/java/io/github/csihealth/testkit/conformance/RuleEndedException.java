@@ -50,6 +50,14 @@ final class RuleEndedException extends Exception {
         "the driver rejects max_entries 1, and its whole list fits on a page of " + pageSize);
   }
 
+  /** The list has a healthy volume of the user, whose earlier faults the suite cannot know. */
+  static RuleEndedException mayHaveRecovered(String volumeId) {
+    return new RuleEndedException(
+        Verdict.NOT_CHECKED,
+        "the healthy volume %s is listed, which is right only if it has recently recovered"
+            .formatted(volumeId));
+  }
+
   /** The driver may be at fault, but that is not certain. */
   static RuleEndedException warning(String detail) {
     return new RuleEndedException(Verdict.WARN, detail);

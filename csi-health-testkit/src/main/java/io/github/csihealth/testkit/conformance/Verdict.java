@@ -34,8 +34,9 @@ public enum Verdict {
 
   /**
    * The rule cannot be checked with this driver and this fault, although both may be correct: only
-   * another RPC reports the injected fault, the {@link FaultInjector} cannot hold two faults, or
-   * the list has no second page. The driver still passes.
+   * another RPC reports the injected fault, the {@link FaultInjector} cannot hold two faults, the
+   * list has no second page, or it has a given volume that may have just recovered. The driver
+   * still passes.
    */
   NOT_CHECKED,
 

@@ -134,7 +134,7 @@ final class ReportResponses {
     return storage == null ? Optional.empty() : Optional.of(call.response());
   }
 
-  /** Returns the list entries of all volumes whose report is not healthy, by volume ID. */
+  /** Returns the list entries of all volumes that are unhealthy or have recovered, by volume ID. */
   Map<String, VolumeHealth> list(Map<String, String> secrets) {
     if (services == null) {
       return Map.of();

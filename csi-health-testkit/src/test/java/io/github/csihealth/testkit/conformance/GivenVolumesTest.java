@@ -61,6 +61,17 @@ class GivenVolumesTest {
     }
   }
 
+  /** An earlier rule or run may have left a recovery, which HealthService lists. */
+  @Test
+  void aHealthyVolumeMayBeListed() {
+    driver.fake.listHealthy(true);
+
+    assertThat(conformance.run())
+        .filteredOn(result -> result.rule().endsWith("leaves out healthy volumes"))
+        .extracting(RuleResult::verdict)
+        .containsExactly(Verdict.NOT_CHECKED);
+  }
+
   /** The mount checks respond like this. */
   @Test
   void theHealthMayBeUnknownAtAPathWhereTheVolumeIsNotPublished() {

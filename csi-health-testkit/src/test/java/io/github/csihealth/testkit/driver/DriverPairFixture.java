@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.driver.HealthResponses;
 import io.github.csihealth.csi.driver.HealthService;
@@ -58,7 +59,8 @@ final class DriverPairFixture implements AutoCloseable {
     HealthService health =
         HealthService.on(Runnable::run, /* timeout= */ Eventually.NEVER)
             .volumes(request -> Optional.ofNullable(volumes.get(request.volumeId())))
-            .list(request -> volumes)
+            // The fake lists no recovery, as a service whose source returns only faults.
+            .list(request -> Maps.filterValues(volumes, report -> !report.isHealthy()))
             .volumeConditions()
             .nodeVolumes(request -> Optional.ofNullable(volumes.get(request.volumeId())))
             .storage(request -> storage);

@@ -10,6 +10,7 @@ import io.grpc.StatusException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.function.BiConsumer;
 
 /**
@@ -61,7 +62,23 @@ public final class SourceThreads {
     return executor;
   }
 
-  void failAfter(CompletableFuture<?> future, Duration delay) {
+  /** Returns threads that end with their task, and never keep the JVM alive. */
+  public static SourceThreads daemons() {
+    ClassLoader driverClasses = Thread.currentThread().getContextClassLoader();
+    return new SourceThreads(task -> {
+      Thread thread = Thread.ofPlatform().name("csi-health-scan").daemon().unstarted(task);
+      thread.setContextClassLoader(driverClasses); // A timer's thread starts it, and has another.
+      thread.start();
+    });
+  }
+
+  /** Returns whether the executor is an {@link ExecutorService} that has been shut down. */
+  public boolean isShutDown() {
+    return executor instanceof ExecutorService service && service.isShutdown();
+  }
+
+  /** Fails a future with a {@code TimeoutException} after a delay, unless it is done by then. */
+  public void failAfter(CompletableFuture<?> future, Duration delay) {
     timer.accept(future, delay);
   }
 

@@ -56,7 +56,8 @@ class HealthFilesTest {
     Files.delete(file);
     Files.delete(otherFile);
     assertThat(poller.poll(/* volumes= */ List.of(), /* unhealthy= */ List.of("vol-1")))
-        .isEqualTo(Map.of("vol-1", VolumeHealthReport.HEALTHY));
+        .isEqualTo(
+            Map.of("vol-1", VolumeHealthReport.HEALTHY, "vol-2", VolumeHealthReport.HEALTHY));
   }
 
   private Path writeHealth(String volumeId, String text) throws IOException {

@@ -1,0 +1,104 @@
+package io.github.csihealth.csi.driver;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.ImmutableSet;
+import io.github.csihealth.csi.internal.causes.Causes;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.grpc.Status;
+import io.grpc.StatusException;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The driver's record of the volumes that it has created, which tells a deleted volume from an
+ * unknown ID. Instances are thread-safe.
+ */
+final class CreatedVolumes {
+  private static final String NOT_FOUND = "VolumeNotFound";
+
+  private static final VolumeHealthReport DELETED =
+      VolumeHealthReport.of(
+          new VolumeHealthCondition(
+              INACCESSIBLE, NOT_FOUND, "the volume was deleted on the storage backend"));
+
+  private final Callable<? extends Collection<String>> ids;
+  private final ProblemLog log = new ProblemLog("createdVolumes");
+  private volatile @Nullable Set<String> lastRead;
+
+  CreatedVolumes(Callable<? extends Collection<String>> ids) {
+    this.ids = ids;
+  }
+
+  static boolean isDeletion(VolumeHealthReport report) {
+    return report.conditions().stream().anyMatch(fault -> fault.reason().equals(NOT_FOUND));
+  }
+
+  /** Returns a source that reports a created volume as deleted if {@code source} lacks it. */
+  HealthSource<Optional<VolumeHealthReport>> withDeletions(
+      HealthSource<Optional<VolumeHealthReport>> source) {
+    return request -> {
+      // The record is read before and after the lookup, because CreateVolume or DeleteVolume may
+      // run concurrently.
+      boolean wasCreated;
+      try {
+        wasCreated = read().contains(request.volumeId());
+      } catch (StatusException unreadable) {
+        // The health of a volume that the backend has does not depend on the record.
+        return Optional.of(lookUp(source, request).orElseThrow(() -> unreadable));
+      }
+      Optional<VolumeHealthReport> onBackend = lookUp(source, request);
+      if (onBackend.isEmpty() && wasCreated && read().contains(request.volumeId())) {
+        return Optional.of(DELETED);
+      }
+      return onBackend;
+    };
+  }
+
+  private static Optional<VolumeHealthReport> lookUp(
+      HealthSource<Optional<VolumeHealthReport>> source, HealthRequest request) throws Exception {
+    return SourcePipelines.requireResult(source.get(request), SourcePipelines.VOLUME_ADVICE);
+  }
+
+  /**
+   * Returns a copy of the IDs. While the record cannot be read, that is the last copy, so that
+   * lists still report the faults of other volumes.
+   */
+  Set<String> copyForList() throws StatusException, InterruptedException {
+    try {
+      Set<String> copy =
+          ImmutableSet.copyOf(read().stream().filter(id -> id != null && !id.isEmpty()).iterator());
+      lastRead = copy;
+      return copy;
+    } catch (StatusException unreadable) {
+      Set<String> copy = lastRead;
+      if (copy == null) {
+        throw unreadable;
+      }
+      return copy;
+    }
+  }
+
+  private Collection<String> read() throws StatusException, InterruptedException {
+    try {
+      Collection<String> created = requireNonNull(ids.call(), "createdVolumes() got null");
+      log.clear(ProblemLog.NO_VOLUME);
+      return created;
+    } catch (InterruptedException timedOut) {
+      throw timedOut;
+    } catch (Exception e) {
+      // Only the class is named, because the message may hold a secret. The code is replaced,
+      // because a NOT_FOUND of the record's store would say that the volume does not exist.
+      String problem =
+          "cannot read the IDs of the created volumes, so no deletion can be proven: "
+              + Causes.rootOf(e).getClass().getName();
+      log.report(ProblemLog.NO_VOLUME, /* key= */ problem, /* text= */ problem);
+      throw Status.UNAVAILABLE.withDescription(problem).asException();
+    }
+  }
+}

@@ -1,0 +1,295 @@
+package io.github.csihealth.csi.driver;
+
+import static io.github.csihealth.csi.driver.ArrayFixture.SLOW;
+import static io.github.csihealth.csi.driver.DriverServer.emptyNode;
+import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.csihealth.csi.v1.ControllerGetVolumeRequest;
+import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
+import io.github.csihealth.csi.v1.ListVolumesRequest;
+import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** {@link HealthService#createdVolumes} reports the deletions that a lookup proves. */
+@Timeout(600)
+class CreatedVolumesTest {
+  private static final String DELETED = "VolumeNotFound";
+  private static final String LAST_KNOWN_DELETED = "VolumeNotFound LastKnownHealth HealthUnknown";
+
+  @AutoClose private final ArrayFixture array = new ArrayFixture();
+
+  private void serveWithDeletedVolume() {
+    array.create("deleted", "working");
+    array.disks.remove("deleted");
+    array.serve(array.serviceWithRecords());
+  }
+
+  @Test
+  void bothRpcsReportADeletionUntilTheDiskIsBack() {
+    serveWithDeletedVolume();
+    assertThat(array.list()).isEqualTo(Map.of("deleted", DELETED));
+    assertThat(array.lookups).containsExactly("deleted");
+    assertThat(array.get("deleted")).isEqualTo(DELETED);
+    assertThat(array.get("never-created")).isEqualTo("NOT_FOUND");
+
+    array.create("deleted");
+    assertThat(array.listNext()).isEqualTo(Map.of("deleted", ""));
+  }
+
+  @Test
+  void aVolumeThatTheDriverCreatesOrDeletesMeanwhileHasNoFault() {
+    array.serve(array.serviceWithRecords());
+    array.duringLookup = request -> array.created.add("c");
+    assertThat(array.get("c")).isEqualTo("NOT_FOUND");
+    array.duringLookup = request -> array.created.remove("c");
+    assertThat(array.get("c")).isEqualTo("NOT_FOUND");
+
+    array.created.add("c");
+    assertThat(array.listNext()).isEmpty();
+  }
+
+  @Test
+  void deleteVolumeEndsTheFault() {
+    serveWithDeletedVolume();
+    array.list();
+    array.created.remove("deleted");
+    assertThat(array.listNext()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"RESOURCE_EXHAUSTED", "UNAVAILABLE", "NOT_FOUND"})
+  void aFailedLookupNeitherProvesNorClearsADeletion(Status.Code code) {
+    serveWithDeletedVolume();
+    array.disks.put("working", SLOW);
+    array.failLookups(code.toStatus(), id -> true);
+    assertThat(array.listNext()).isEqualTo(Map.of("deleted", "HealthUnknown", "working", "Slow"));
+
+    array.failLookups(code.toStatus(), id -> false);
+    assertThat(array.listNext()).containsEntry("deleted", DELETED);
+
+    array.failLookups(code.toStatus(), id -> true);
+    assertThat(array.listNext()).containsEntry("deleted", LAST_KNOWN_DELETED);
+  }
+
+  @Test
+  void anInventoryThatStillHasADeletedDiskDoesNotClearTheFault() {
+    serveWithDeletedVolume();
+    array.inventory = () -> Map.of("deleted", HEALTHY, "working", HEALTHY);
+    assertThat(array.get("deleted")).isEqualTo(DELETED);
+    array.failLookups(Status.UNAVAILABLE, id -> true);
+    assertThat(array.listNext()).isEqualTo(Map.of("deleted", LAST_KNOWN_DELETED));
+
+    array.duringLookup = request -> {};
+    assertThat(array.listNext()).isEqualTo(Map.of("deleted", DELETED));
+  }
+
+  @Test
+  void aRestoredVolumeThatWaitsForItsTurnIsNotConfirmedAsDeleted() {
+    array.create(60);
+    array.disks.clear();
+    array.serve(array.serviceWithRecords());
+    array.created.forEach(array::get);
+
+    array.create(60);
+
+    assertThat(array.listNext()).hasSize(10).containsValue(LAST_KNOWN_DELETED);
+    assertThat(array.listNext().values()).containsOnly("");
+  }
+
+  @Test
+  void aSourceThatReturnsOnlyFaultsCostsFiftyLookupsAndEachVolumeGetsItsTurn() {
+    array.create(3000);
+    array.disks.remove("v2999");
+    array.inventory = Map::of;
+    array.serve(array.serviceWithRecords());
+
+    for (int i = 1; i < 60; i++) {
+      assertThat(array.listNext()).isEmpty();
+      assertThat(array.lookups).hasSize(50 * i);
+    }
+    assertThat(array.listNext()).isEqualTo(Map.of("v2999", DELETED));
+    assertThat(new HashSet<>(array.lookups)).hasSize(3000);
+    array.advance(Duration.ofHours(1));
+    assertThat(array.listNext()).isEqualTo(Map.of("v2999", DELETED));
+  }
+
+  @Test
+  void whatAnInventoryOmitsIsUnknownUntilItsLookupAndAgainAfterFifteenMinutes() {
+    array.create(60);
+    array.serve(array.serviceWithRecords());
+    array.list();
+    array.inventory = Map::of;
+    assertThat(array.list()).hasSize(10).containsEntry("v0059", "HealthUnknown");
+    assertThat(array.list()).isEmpty();
+
+    array.advance(Duration.ofMinutes(15).minusNanos(1));
+    array.failLookups(Status.RESOURCE_EXHAUSTED, id -> true);
+    assertThat(array.list()).hasSize(1);
+    assertThat(array.listNext()).hasSize(60);
+  }
+
+  @Test
+  void provenDeletionsStayListedAndLeaveTurnsForTheOthers() {
+    array.create(200);
+    array.disks.clear();
+    array.serve(array.serviceWithRecords());
+
+    for (int expected = 50; expected <= 200; expected += 25) {
+      assertThat(array.listNext().values()).hasSize(expected).containsOnly(DELETED);
+    }
+  }
+
+  @Test
+  void aDeletionCountsForFifteenMinutesAndAnotherFaultForOne() {
+    array.create("a", "deleted", "slow");
+    array.disks.remove("deleted");
+    array.disks.put("slow", SLOW);
+    array.inventory = Map::of;
+    array.serve(array.serviceWithRecords());
+    array.list();
+
+    array.advance(Duration.ofMinutes(1).minusNanos(1));
+    assertThat(listWithoutReachingTheSuspects()).containsEntry("slow", "Slow");
+    array.advance(Duration.ofNanos(1));
+    assertThat(listWithoutReachingTheSuspects())
+        .containsEntry("slow", "Slow LastKnownHealth HealthUnknown");
+    array.advance(Duration.ofMinutes(14).minusNanos(1));
+    assertThat(listWithoutReachingTheSuspects()).containsEntry("deleted", DELETED);
+    array.advance(Duration.ofNanos(1));
+    assertThat(listWithoutReachingTheSuspects()).containsEntry("deleted", LAST_KNOWN_DELETED);
+  }
+
+  /** Lists with a new volume, whose lookup comes first and is throttled. */
+  private Map<String, String> listWithoutReachingTheSuspects() {
+    array.create("0-" + array.created.size());
+    array.failLookups(Status.RESOURCE_EXHAUSTED, id -> true);
+    return array.list();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"RESOURCE_EXHAUSTED", "UNAUTHENTICATED"})
+  void lookupsStopWhenMoreWouldDoHarm(Status.Code code) {
+    array.create(100);
+    array.inventory = Map::of;
+    array.failLookups(code.toStatus(), id -> true);
+    array.serve(array.serviceWithRecords());
+
+    assertThat(array.list()).isEqualTo(Map.of("v0000", "HealthUnknown"));
+    assertThat(array.lookups).hasSize(1);
+  }
+
+  @Test
+  void aListWaitsFiveSecondsForFourLookupsThatHang() throws Exception {
+    array.create(10);
+    array.inventory = () -> Map.of("v0009", SLOW);
+    var hanging = new CountDownLatch(4);
+    var released = new CountDownLatch(1);
+    array.duringLookup =
+        request -> {
+          hanging.countDown();
+          Uninterruptibles.awaitUninterruptibly(released);
+        };
+    array.runner = task -> new Thread(task).start();
+    array.serve(array.serviceWithRecords());
+    try {
+      var list = CompletableFuture.supplyAsync(array::list, array.runner);
+      hanging.await();
+      assertThat(array.hasTimer(Duration.ofSeconds(5))).isTrue();
+      array.advance(Duration.ofSeconds(5).minusNanos(1));
+      assertThat(list).isNotDone();
+      array.advance(Duration.ofNanos(1));
+
+      assertThat(list.get()).hasSize(5).containsEntry("v0009", "Slow");
+      assertThat(list.get()).containsEntry("v0003", "HealthUnknown");
+      assertThat(array.lookups).hasSize(4);
+    } finally {
+      released.countDown();
+    }
+  }
+
+  @Test
+  void recordsThatCannotBeReadHideNoOtherFaultAndProveNoDeletion() {
+    serveWithDeletedVolume();
+    array.disks.put("working", SLOW);
+    array.records =
+        () -> {
+          throw Status.NOT_FOUND.withDescription("password").asException();
+        };
+    assertThat(array.get("working")).isEqualTo("Slow");
+    assertThat(array.get("deleted")).isEqualTo("UNAVAILABLE");
+    assertThatThrownBy(array::list)
+        .hasMessageContaining("cannot read the IDs")
+        .hasMessageNotContaining("password");
+
+    array.records = () -> array.created;
+    array.listNext();
+    array.records = () -> null;
+    assertThat(array.listNext())
+        .isEqualTo(Map.of("deleted", LAST_KNOWN_DELETED, "working", "Slow"));
+  }
+
+  @Test
+  void lookupsGetTheSecretsOfTheList() {
+    serveWithDeletedVolume();
+    var secrets = new ArrayList<Map<String, String>>();
+    array.duringLookup = request -> secrets.add(request.secrets());
+    var request = ControllerListVolumeHealthRequest.newBuilder().putSecrets("user", "s3cret");
+
+    var _ = array.driver.controller().controllerListVolumeHealth(request.build());
+
+    assertThat(secrets).containsExactly(Map.of("user", "s3cret"));
+  }
+
+  @Test
+  void theLegacyRpcsReportADeletion() {
+    array.created.add("vol-1");
+    array.serve(
+        array
+            .serviceWithRecords()
+            .volumeConditions()
+            .addTo(new FakeLegacyController().bindService()));
+    var controller = array.driver.controller();
+
+    var list = controller.listVolumes(ListVolumesRequest.getDefaultInstance());
+    var get = controller.controllerGetVolume(ControllerGetVolumeRequest.getDefaultInstance());
+
+    assertThat(list.toByteString().toStringUtf8()).contains(DELETED);
+    assertThat(get.toByteString().toStringUtf8()).contains(DELETED);
+  }
+
+  @Test
+  void theNodePluginInfersNoDeletion() {
+    array.created.add("a");
+    array.serve(
+        array.serviceWithRecords().nodeVolumes(request -> Optional.empty()).addTo(emptyNode()));
+    var request = NodeGetVolumeHealthRequest.newBuilder().setVolumeId("a").build();
+
+    assertThatThrownBy(() -> array.driver.node().nodeGetVolumeHealth(request))
+        .hasMessageStartingWith("NOT_FOUND");
+  }
+
+  @Test
+  void recordsWithoutALookupAreRejected() {
+    var health =
+        HealthService.on(Runnable::run).createdVolumes(List::of).nodeVolumes(r -> Optional.empty());
+
+    assertThatThrownBy(() -> health.addTo(emptyNode()))
+        .hasMessageStartingWith("createdVolumes() needs volumes()");
+  }
+}
