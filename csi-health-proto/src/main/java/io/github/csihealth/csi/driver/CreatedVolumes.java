@@ -3,12 +3,14 @@ package io.github.csihealth.csi.driver;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Strings;
 import com.google.common.collect.ImmutableSet;
 import io.github.csihealth.csi.internal.causes.Causes;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.Status;
 import io.grpc.StatusException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
@@ -71,8 +73,10 @@ final class CreatedVolumes {
    */
   Set<String> copyForList() throws StatusException, InterruptedException {
     try {
-      Set<String> copy =
-          ImmutableSet.copyOf(read().stream().filter(id -> id != null && !id.isEmpty()).iterator());
+      // This constructor copies a synchronized collection under its lock, which iterating does not.
+      var current = new ArrayList<>(read());
+      current.removeIf(Strings::isNullOrEmpty);
+      Set<String> copy = ImmutableSet.copyOf(current);
       lastRead = copy;
       return copy;
     } catch (StatusException unreadable) {
