@@ -38,6 +38,10 @@ class NodePlugin extends NodeGrpc.NodeImplBase {
     State state() throws IOException;
   }
 
+  static final VolumeHealthReport GONE =
+      VolumeHealthReport.of(
+          new VolumeHealthCondition(VolumeHealthStatusType.INACCESSIBLE, "VolumeNotFound", ""));
+
   private static final VolumeHealthReport CUT_OFF =
       VolumeHealthReport.of(
           new VolumeHealthCondition(

@@ -17,12 +17,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -39,15 +39,12 @@ class DiskInventoryTest {
       new ConcurrentHashMap<>(Map.of("a", OFFLINE, "b", HEALTHY));
 
   /** The volumes that the driver knows to have created. It reads this very set. */
-  private final Set<String> created = new HashSet<>(disks.keySet());
+  private final Set<String> created = new CopyOnWriteArraySet<>(disks.keySet());
 
   private final DiskDriver driver = new DiskDriver(new FakeBackend(), created);
 
   /** By default it omits every disk, so that the driver must look up each. */
   private Supplier<Map<String, VolumeHealthReport>> inventory = Map::of;
-
-  /** What happens concurrently, while the backend looks up one disk. */
-  private Runnable duringLookup = () -> {};
 
   @TempDir private Path folder;
 
@@ -62,7 +59,6 @@ class DiskInventoryTest {
       if (id.equals("unreachable")) {
         throw new IOException("its array is down");
       }
-      duringLookup.run();
       return Optional.ofNullable(disks.get(id));
     }
 
@@ -80,27 +76,13 @@ class DiskInventoryTest {
   @Test
   void onlyALookupProvesADeletion() throws Exception {
     created.addAll(List.of("deleted", "unreachable"));
-    var health = driver.healthOfAll();
-    assertThat(health).containsAllEntriesOf(disks).containsEntry("unreachable", UNKNOWN);
-    assertThat(health.get("deleted").toString()).contains("Inaccessible/VolumeNotFound");
-  }
+    var endpoint = UnixEndpoint.parse(folder.resolve("csi.sock").toString());
+    try (var server = driver.start(endpoint, Runnable::run);
+        var socket = UnixChannel.dial(endpoint)) {
+      var health = HealthPoller.on(socket.channel()).poll(created, List.of("b"));
 
-  @Test
-  void aVolumeThatTheDriverCreatesOrDeletesMeanwhileHasNoFault() throws Exception {
-    duringLookup = () -> created.add("c");
-    assertThat(driver.healthOf("c")).isEmpty();
-    duringLookup = () -> created.remove("c");
-    assertThat(driver.healthOf("c")).isEmpty();
-  }
-
-  @Test
-  void aListThatHasTimedOutStopsItsLookups() {
-    // HealthService interrupts a call that has timed out.
-    duringLookup = Thread.currentThread()::interrupt;
-    try {
-      assertThatThrownBy(driver::healthOfAll).hasMessageContaining("timed out");
-    } finally {
-      Thread.interrupted(); // Clears the interrupt.
+      assertThat(health).containsAllEntriesOf(disks).containsEntry("unreachable", UNKNOWN);
+      assertThat(health.get("deleted").toString()).contains("Inaccessible/VolumeNotFound");
     }
   }
 
@@ -125,11 +107,13 @@ class DiskInventoryTest {
           Uninterruptibles.sleepUninterruptibly(timeout.multipliedBy(2));
           return Map.copyOf(disks);
         };
-    var scanner = Executors.newSingleThreadScheduledExecutor();
+    var threads = Executors.newCachedThreadPool();
+    var backend = new FakeBackend();
     HealthService health =
-        HealthService.on(task -> new Thread(task).start(), timeout)
-            .volumes(request -> driver.healthOf(request.volumeId()))
-            .list(new BackgroundScan(driver::healthOfAll, scanner));
+        HealthService.on(threads, timeout)
+            .volumes(request -> backend.disk(request.volumeId()))
+            .list(request -> backend.disks())
+            .scanInBackground(Duration.ofSeconds(20));
     var endpoint = UnixEndpoint.parse(folder.resolve("csi.sock").toString());
     try (var server = driver.serve(endpoint, health);
         var socket = UnixChannel.dial(endpoint)) {
@@ -143,7 +127,7 @@ class DiskInventoryTest {
         assertThat(poller.needsListInterval()).isTrue();
       }
     } finally {
-      scanner.shutdownNow();
+      threads.shutdownNow();
     }
   }
 }

@@ -44,6 +44,7 @@ public final class FolderDriver {
         HealthService.on(Executors.newCachedThreadPool())
             .volumes(files::ofVolume)
             .list(files::ofAllVolumes)
+            .createdVolumes(volumes::createdIds)
             .nodeVolumes(files::ofVolumeOnNode)
             .storage(files::ofStorage);
     return UnixServer.builder(endpoint)

@@ -96,15 +96,19 @@ final class HealthFiles {
     if (folder.isPresent()) {
       return Optional.of(readVolumeHealth(folder.get()));
     }
-    if (volumes.lostIds().contains(request.volumeId())) {
-      return Optional.of(DELETED);
-    }
     return Optional.empty();
   }
 
-  /** Returns the health of one volume, with an added fault if the node has lost its data path. */
+  /**
+   * Returns the health of one volume, with a fault if its folder is gone or the node has lost its
+   * data path.
+   */
   Optional<VolumeHealthReport> ofVolumeOnNode(HealthRequest request) throws IOException {
     Optional<VolumeHealthReport> health = ofVolume(request);
+    // The kubelet requests only volumes in use, which are not being created or deleted.
+    if (health.isEmpty() && volumes.createdIds().contains(request.volumeId())) {
+      health = Optional.of(DELETED);
+    }
     if (readStorageHealth().has(StorageHealthStatusType.STORAGE_UNREACHABLE)) {
       return health.map(report -> VolumeHealthReport.combine(List.of(report, CUT_OFF)));
     }
@@ -116,8 +120,6 @@ final class HealthFiles {
     for (Path folder : volumes.all()) {
       reports.put(folder.getFileName().toString(), readIfPossible(folder));
     }
-    // A volume that the list omits counts as healthy.
-    volumes.lostIds().forEach(id -> reports.put(id, DELETED));
     return reports;
   }
 

@@ -75,20 +75,8 @@ final class VolumeFolders {
     }
   }
 
-  /** Returns the IDs of the created volumes whose folders were removed without DeleteVolume. */
-  List<String> lostIds() throws IOException {
-    var lost = new ArrayList<String>();
-    for (String id : createdIds()) {
-      // Read the record again, because DeleteVolume may have run in the meantime.
-      if (Files.notExists(root.resolve(id)) && Files.exists(root.resolve(id + RECORD_SUFFIX))) {
-        lost.add(id);
-      }
-    }
-    requireReachable(); // An outage that has just begun would have hidden the records.
-    return lost;
-  }
-
-  private List<String> createdIds() throws IOException {
+  /** Returns the IDs of the volumes that the driver has created, and has not deleted. */
+  List<String> createdIds() throws IOException {
     requireReachable();
     var ids = new ArrayList<String>();
     try (DirectoryStream<Path> records = Files.newDirectoryStream(root, "*" + RECORD_SUFFIX)) {

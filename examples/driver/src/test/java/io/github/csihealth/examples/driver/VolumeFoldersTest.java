@@ -47,7 +47,7 @@ class VolumeFoldersTest {
 
     volumes.delete(volumes.create("data", CAPACITY));
 
-    assertThat(volumes.lostIds()).isEmpty();
+    assertThat(volumes.createdIds()).isEmpty();
     assertThat(temp).isEmptyDirectory();
   }
 
@@ -58,9 +58,9 @@ class VolumeFoldersTest {
     Files.move(volumes.root().resolve(id), temp.resolve("removed"));
 
     volumes.delete("./" + id); // A path is not the volume's ID.
-    assertThat(volumes.lostIds()).containsExactly(id);
+    assertThat(volumes.createdIds()).containsExactly(id);
 
     volumes.delete(id);
-    assertThat(volumes.lostIds()).isEmpty();
+    assertThat(volumes.createdIds()).isEmpty();
   }
 }
