@@ -113,11 +113,23 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
   }
 
   /**
-   * Returns whether any of the {@link #conditions} or {@link #unknownConditions} has this status.
+   * Returns whether any of the {@link #conditions} or {@link #unknownConditions} has exactly this
+   * status. See also {@link #hasAtLeast}.
    */
   public boolean has(StorageHealthStatusType status) {
     requireNonNull(status, "status");
     return all().stream().anyMatch(condition -> condition.status() == status);
+  }
+
+  /**
+   * Returns whether any condition has this severity or a worse one. Unknown health is not a fault,
+   * so false does not mean {@linkplain #isHealthy healthy}.
+   *
+   * @throws IllegalArgumentException if {@code severity} is {@code UNKNOWN}
+   */
+  public boolean hasAtLeast(StorageHealthStatusType severity) {
+    StorageHealthStatusType.checkIsSeverity(severity);
+    return conditions().stream().anyMatch(condition -> condition.status().isAtLeast(severity));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.github.csihealth.model;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
@@ -62,6 +63,25 @@ public enum StorageHealthStatusType {
   public boolean isMoreSevereThan(StorageHealthStatusType other) {
     requireNonNull(other, "other");
     return compareTo(other) < 0;
+  }
+
+  /**
+   * Returns whether this status is as severe as the other, or worse. For example, {@code
+   * STORAGE_UNREACHABLE} is at least {@code STORAGE_DEGRADED}. {@link #UNKNOWN} is not a fault, so
+   * it reaches no severity.
+   *
+   * @throws IllegalArgumentException if {@code other} is {@code UNKNOWN}, which is not a severity
+   */
+  public boolean isAtLeast(StorageHealthStatusType other) {
+    checkIsSeverity(other);
+    return compareTo(other) <= 0;
+  }
+
+  static void checkIsSeverity(StorageHealthStatusType severity) {
+    requireNonNull(severity, "severity");
+    checkArgument(
+        severity != UNKNOWN,
+        "UNKNOWN is not a severity; pass STORAGE_DEGRADED to match every fault, or call has(UNKNOWN) to find unknown health");
   }
 
   /** Reads the status in a field. An absent or unrecognized status is {@link #UNKNOWN}. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * VolumeHealthStatus health = Claim.parse(claimJson).health();
- * if (health.has(VolumeHealthStatusType.INACCESSIBLE)) {
+ * if (health.hasAtLeast(VolumeHealthStatusType.INACCESSIBLE)) {
  *   System.out.println(health.conditions() + ", last transition: " + health.lastTransitionTime());
  * }
  * }</pre>
@@ -133,10 +133,21 @@ public record VolumeHealthStatus(
     return HealthState.of(conditions, isReportedHealthy);
   }
 
-  /** Returns whether any condition has this status. */
+  /** Returns whether any condition has exactly this status. See also {@link #hasAtLeast}. */
   public boolean has(VolumeHealthStatusType status) {
     requireNonNull(status, "status");
     return conditions.stream().anyMatch(condition -> condition.status() == status);
+  }
+
+  /**
+   * Returns whether any condition has this severity or a worse one. Unknown health is not a fault,
+   * so false does not mean {@linkplain #isHealthy healthy}.
+   *
+   * @throws IllegalArgumentException if {@code severity} is {@code UNKNOWN}
+   */
+  public boolean hasAtLeast(VolumeHealthStatusType severity) {
+    VolumeHealthStatusType.checkIsSeverity(severity);
+    return conditions.stream().anyMatch(condition -> condition.status().isAtLeast(severity));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.github.csihealth.model;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
@@ -54,6 +55,24 @@ public enum VolumeHealthStatusType {
   public boolean isMoreSevereThan(VolumeHealthStatusType other) {
     requireNonNull(other, "other");
     return compareTo(other) < 0;
+  }
+
+  /**
+   * Returns whether this status is as severe as the other, or worse. For example, {@code DATA_LOSS}
+   * is at least {@code INACCESSIBLE}. {@link #UNKNOWN} is not a fault, so it reaches no severity.
+   *
+   * @throws IllegalArgumentException if {@code other} is {@code UNKNOWN}, which is not a severity
+   */
+  public boolean isAtLeast(VolumeHealthStatusType other) {
+    checkIsSeverity(other);
+    return compareTo(other) <= 0;
+  }
+
+  static void checkIsSeverity(VolumeHealthStatusType severity) {
+    requireNonNull(severity, "severity");
+    checkArgument(
+        severity != UNKNOWN,
+        "UNKNOWN is not a severity; pass DEGRADED to match every fault, or call has(UNKNOWN) to find unknown health");
   }
 
   /** Reads the status in a field. An absent or unrecognized status is {@link #UNKNOWN}. */
