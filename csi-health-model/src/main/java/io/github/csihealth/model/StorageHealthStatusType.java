@@ -73,7 +73,7 @@ public enum StorageHealthStatusType {
    * @throws IllegalArgumentException if {@code other} is {@code UNKNOWN}, which is not a severity
    */
   public boolean isAtLeast(StorageHealthStatusType other) {
-    checkIsSeverity(other);
+    checkIsSeverity(requireNonNull(other, "other"));
     return compareTo(other) <= 0;
   }
 

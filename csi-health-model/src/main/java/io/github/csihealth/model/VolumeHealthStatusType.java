@@ -64,7 +64,7 @@ public enum VolumeHealthStatusType {
    * @throws IllegalArgumentException if {@code other} is {@code UNKNOWN}, which is not a severity
    */
   public boolean isAtLeast(VolumeHealthStatusType other) {
-    checkIsSeverity(other);
+    checkIsSeverity(requireNonNull(other, "other"));
     return compareTo(other) <= 0;
   }
 
