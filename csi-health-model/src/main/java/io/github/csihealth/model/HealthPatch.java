@@ -17,13 +17,11 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * for (int attempt = 1; attempt <= 5; attempt++) {
  *   Claim claim = Claim.parse(getClaimJson()); // With your Kubernetes client.
- *   VolumeHealthStatus stored = claim.healthIn(HealthPlace.STATUS);
- *   VolumeHealthStatus next =
- *       HealthReconciler.reconcile(stored, report, now, KubernetesVersion.V1_37);
- *   if (next.equals(stored)) {
- *     return;
+ *   HealthPatch patch =
+ *       HealthReconciler.patchFor(claim, report, now, KubernetesVersion.V1_37).orElse(null);
+ *   if (patch == null) {
+ *     return; // The PVC is up to date.
  *   }
- *   HealthPatch patch = HealthPatch.ofClaim(claim, next, KubernetesVersion.V1_37);
  *   int code = sendPatch(patch.path(), patch.contentType(), patch.body());
  *   if (code == 200) {
  *     return;
@@ -74,7 +72,8 @@ public record HealthPatch(@EmptyIfMissing String path, @EmptyIfMissing String bo
   /**
    * Returns a patch that sets or clears the {@code status.healthStatus} of a PVC. If the PVC has
    * changed or was recreated, the API server responds with 409 Conflict; get it again and build a
-   * new patch.
+   * new patch. A patch without conditions also removes the PVC's {@link HealthAnnotation}, whose
+   * fault readers would otherwise still see.
    *
    * @param claim the PVC as the API server returned it. Its UID and {@code resourceVersion} are the
    *     patch's preconditions, unless they are empty
@@ -91,6 +90,9 @@ public record HealthPatch(@EmptyIfMissing String path, @EmptyIfMissing String bo
     ObjectNode metadata = patch.putObject("metadata").put("uid", claim.uid());
     if (!claim.resourceVersion().isEmpty()) {
       metadata.put("resourceVersion", claim.resourceVersion());
+    }
+    if (health.isHealthy() && claim.healthByPlace().containsKey(HealthPlace.ANNOTATION)) {
+      HealthAnnotation.of(health, claim.uid()).forEach(metadata.putObject("annotations")::put);
     }
     JsonNode healthStatus = isStoredAsAbsent(health, version) ? patch.nullNode() : health.toTree();
     patch.putObject("status").set("healthStatus", healthStatus);

@@ -1,11 +1,15 @@
 package io.github.csihealth.reconcile;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.AccessMode;
+import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.Health;
 import io.github.csihealth.model.HealthCondition;
+import io.github.csihealth.model.HealthPatch;
+import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.HealthReport;
 import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.KubernetesVersion;
@@ -21,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -46,9 +51,9 @@ import org.jspecify.annotations.Nullable;
  * it removes a stored {@code Healthy}, which is no longer known to be true. A report that is
  * unknown only in part adds its adverse conditions to the stored ones.
  *
- * <p>To store the result on a PVC, pod or CSINode, pass it to {@link
- * io.github.csihealth.model.HealthPatch} with the same {@link KubernetesVersion}. For your own
- * resource, use {@link KubernetesVersion#V1_38}, because the v1.37 form cannot express unknown
+ * <p>For a PVC, {@link #patchFor} goes from a report to the patch in one call. For a pod or a
+ * CSINode, pass the status to {@link HealthPatch} with the same {@link KubernetesVersion}. For your
+ * own resource, use {@link KubernetesVersion#V1_38}, because the v1.37 form cannot express unknown
  * health.
  */
 @CheckReturnValue
@@ -59,6 +64,52 @@ public final class HealthReconciler {
   private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
 
   private HealthReconciler() {}
+
+  /**
+   * Returns the patch that stores a report in the status of a PVC, or empty if there is nothing to
+   * write. It follows the rules of {@link #reconcile(VolumeHealthStatus, VolumeHealthReport,
+   * Instant, KubernetesVersion) reconcile}. If the API server responds with 409 Conflict, get the
+   * PVC again and repeat this call.
+   *
+   * <p>Health in an annotation is never copied to the status, because tenants can write
+   * annotations. A recovery removes the {@link io.github.csihealth.model.HealthAnnotation}, and an
+   * unknown report gives no patch that would hide a worse fault in an annotation.
+   *
+   * <p>A cluster without the {@code CSIVolumeHealth} feature gate accepts the patch, but drops the
+   * health. This method then returns a patch again for the PVC in the response. {@link
+   * ClaimHealthWriter} notices that, and backs off.
+   *
+   * @param claim the PVC that is bound to the report's volume, as the API server returned it
+   * @param now the time of the report
+   * @param version the version of your cluster
+   * @throws IllegalArgumentException if the PVC has no name, as when it was parsed from an error
+   *     response
+   */
+  public static Optional<HealthPatch> patchFor(
+      Claim claim, VolumeHealthReport report, Instant now, KubernetesVersion version) {
+    requireNonNull(claim, "claim");
+    checkArgument(
+        !claim.name().isEmpty(),
+        "the PVC has no metadata.name; pass it as the API server sent it %s",
+        claim.problems());
+    VolumeHealthStatus stored = claim.healthIn(HealthPlace.STATUS);
+    VolumeHealthStatus next = reconcile(stored, report, now, version);
+    boolean clearsAnnotation =
+        report.isHealthy() && !claim.healthIn(HealthPlace.ANNOTATION).isHealthy();
+    if (next.equals(stored) && !clearsAnnotation) {
+      return Optional.empty();
+    }
+    if (report.isUnknown() && hidesFault(next, claim.health())) {
+      return Optional.empty();
+    }
+    return Optional.of(HealthPatch.ofClaim(claim, next, version));
+  }
+
+  /** Whether readers, who prefer the status to annotations, would see less than they do now. */
+  private static boolean hidesFault(VolumeHealthStatus next, VolumeHealthStatus visible) {
+    return visible.state() == HealthState.UNHEALTHY
+        && !next.hasAtLeast(visible.worst().orElseThrow().status());
+  }
 
   /**
    * Returns the status to store for a PVC or a pod's volume on Kubernetes v1.37, which has only

@@ -5,9 +5,11 @@ import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.Health;
+import io.github.csihealth.model.HealthAnnotation;
 import io.github.csihealth.model.HealthPatch;
 import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.KubernetesVersion;
@@ -76,6 +78,23 @@ class HealthPatchRealTest {
                 .formatted(claim.uid()));
     assertThat(sendExpecting(422, HealthPatch.ofClaim(withOnlyUid, SLOW, version)))
         .contains("metadata.uid");
+  }
+
+  @Test
+  void aRecoveryAlsoRemovesTheAnnotation() {
+    String spec =
+        "{'accessModes': ['ReadWriteOnce'], 'resources': {'requests': {'storage': '1Gi'}}}";
+    String uid = Claim.parse(create(Rest.CLAIMS, "annotated", spec)).uid();
+    var patch = JsonNodeFactory.instance.objectNode();
+    var annotations = patch.putObject("metadata").putObject("annotations").put("other", "kept");
+    HealthAnnotation.of(SLOW, uid).forEach(annotations::put);
+    Claim claim =
+        Claim.parse(real.patch(Rest.CLAIMS + "/annotated", Rest.MERGE, patch.toString()).text());
+    assertThat(claim.health()).isEqualTo(SLOW);
+
+    Claim recovered = Claim.parse(sendExpecting(200, HealthPatch.ofClaim(claim, HEALTHY, version)));
+
+    assertThat(recovered.annotations()).isEqualTo(Map.of("other", "kept"));
   }
 
   @Test
