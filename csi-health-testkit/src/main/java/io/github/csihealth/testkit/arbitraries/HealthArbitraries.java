@@ -274,6 +274,26 @@ public final class HealthArbitraries {
   }
 
   /**
+   * Generates successive lists of a driver's unhealthy volumes, to test a rule for recovery such as
+   * that of {@code RecoveryTracker}. A series has 3 to 12 cycles of the same three volumes, whose
+   * health changes between cycles. One in four lists fails, before or after some of its pages. A
+   * list may skip an unhealthy volume, repeat a volume, or split its conditions between two pages.
+   *
+   * <p>Each series keeps two promises, also while it shrinks:
+   *
+   * <ul>
+   *   <li>If two complete lists in a row omit a volume, it is healthy during the second. So each
+   *       report of a correct rule is unknown, or equals the {@linkplain ListCycle#actual true
+   *       health}.
+   *   <li>The last two lists are complete, skip nothing, and have the same health. So a correct
+   *       rule ends with the true health of every volume.
+   * </ul>
+   */
+  public static Arbitrary<List<ListCycle>> listCycles() {
+    return ListCycleArbitraries.series();
+  }
+
+  /**
    * Generates volume reports from {@link #invalidVolumeConditionLists}. A report repairs its input,
    * and lists what was wrong in {@code problems()}, which is never empty here.
    */
