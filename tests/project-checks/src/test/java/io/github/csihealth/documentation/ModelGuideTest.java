@@ -121,10 +121,13 @@ class ModelGuideTest {
   }
 
   private static Stream<String> examples() throws IOException {
+    Path guide = ROOT.resolve("docs/model-and-engine.md");
+    List<String> quoted = Quote.in(guide).stream().map(Quote::code).toList();
     return EXAMPLE
-        .matcher(Files.readString(ROOT.resolve("docs/model-and-engine.md")))
+        .matcher(Files.readString(guide))
         .results()
-        .map(example -> example.group(1));
+        .map(example -> example.group(1))
+        .filter(code -> !quoted.contains(code));
   }
 
   /** Compiles the statements into a method with these parameters, and calls it. */
