@@ -225,6 +225,25 @@ class HealthPollerTest {
     }
 
     @Test
+    void listsProveNoRecoveryOfAListedFaultWhileItsGetFails() {
+      driver.scriptGet("v1", Status.INTERNAL);
+      driver.scriptPages(lastPage(degraded("v1", "A")), lastPage());
+      assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY)).isEqualTo(Map.of("v1", A));
+      for (int i = 0; i < 3; i++) {
+        assertThat(poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v1"))).isEmpty();
+      }
+    }
+
+    @Test
+    void anUnknownResponseKeepsTheFaultOfAFailedList() {
+      driver.scriptGet("v1", health("v1", entry(FUTURE_STATUS, "NewThing", "")));
+      driver.scriptPages(page("t1", degraded("v1", "A")), Status.UNAVAILABLE);
+      VolumeHealthReport report = poller.poll(List.of("v1"), NONE_UNHEALTHY).get("v1");
+      assertThat(report.isUnknown()).isTrue();
+      assertThat(report.conditions()).isEqualTo(A.conditions());
+    }
+
+    @Test
     void aFailedListClearsNoCondition() {
       driver.scriptGet("v1", Status.INTERNAL);
       driver.scriptGet("v2", Status.INTERNAL);
