@@ -59,7 +59,7 @@
  * <ul>
  *   <li>{@link ClusterView}, {@link ClusterSnapshot} and {@link ReplacementEngine} are the rules
  *       behind {@code HealthWatcher} and {@code VolumeReplacer}, for use with your own I/O.
- *   <li>{@link ProvenHealth} turns a CSI driver's responses into reports, if you call the driver
+ *   <li>{@link RecoveryTracker} turns a CSI driver's responses into reports, if you call the driver
  *       without the {@code HealthPoller} of {@code csi-health-proto}.
  *   <li>{@link AnnouncedHealth} reads health from Events, for display.
  * </ul>

@@ -22,6 +22,7 @@ import io.github.csihealth.reconcile.ClusterView;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.reconcile.NodeHealthController;
 import io.github.csihealth.reconcile.Plan;
+import io.github.csihealth.reconcile.RecoveryTracker;
 import io.github.csihealth.reconcile.ReplacementEngine;
 import io.github.csihealth.reconcile.ReplacementPolicy;
 import java.io.IOException;
@@ -235,6 +236,8 @@ class NullArgumentsTest {
         NodeHealthController.builder("a").build(),
         view,
         ClusterSnapshot.EMPTY,
+        RecoveryTracker.of(),
+        RecoveryTracker.of().startPoll(List.of()),
         ReplacementEngine.on(view),
         ReplacementPolicy.after(Duration.ofMinutes(1), Set.of(VolumeHealthStatusType.INACCESSIBLE)),
         Heartbeat.parseList(
