@@ -4,10 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Multimaps;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -93,7 +91,8 @@ public record PodStorageHealth(
    *     INACCESSIBLE}
    * @param condition a {@link StorageHealthCondition} if the source is {@link Source#NODE_STORAGE},
    *     otherwise a {@link VolumeHealthCondition}
-   * @param since the condition has held at least since this time; null if no time is stored
+   * @param since when the condition began, as far as is known; null if no time is stored. To learn
+   *     whether a fault has lasted, call {@code HealthWatcher.mayActOnPod}
    * @param lastChecked when the report was last confirmed, if it must be renewed as those of
    *     csi-addons must; otherwise null
    */
@@ -112,18 +111,6 @@ public record PodStorageHealth(
       requireNonNull(source, "source");
       requireNonNull(severity, "severity");
       requireNonNull(condition, "condition");
-    }
-
-    /**
-     * Returns how long the condition is known to have held: from {@link #since} until {@code now},
-     * or until {@link #lastChecked} if that is earlier. The result is empty if no time is stored,
-     * and never negative.
-     */
-    public Optional<Duration> age(Instant now) {
-      requireNonNull(now, "now");
-      Instant end = lastChecked == null ? now : Comparators.min(lastChecked, now);
-      return Optional.ofNullable(since)
-          .map(start -> Comparators.max(Duration.between(start, end), Duration.ZERO));
     }
 
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)

@@ -12,7 +12,6 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.github.csihealth.model.PodStorageHealth.Finding;
 import io.github.csihealth.model.PodStorageHealth.Source;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -116,7 +115,7 @@ class PodStorageHealthTest {
             "volume data: Degraded/Slow (NODE, since 2026-03-01T10:00:00Z)",
             "volume data: Degraded/Slow (CONTROLLER, since 2026-03-01T10:00:01Z)");
     assertThat(storage.has(INACCESSIBLE)).isTrue();
-    assertThat(storage.findings().get(1).age(TIME.plusSeconds(60))).contains(Duration.ofMinutes(1));
+    assertThat(storage.findings().get(1).since()).isEqualTo(TIME);
   }
 
   /** The volume is ReadWriteOnce and Filesystem. */
@@ -328,27 +327,26 @@ class PodStorageHealthTest {
   }
 
   /**
-   * The PVC was created at 10:00, and it is now 11:00. The age runs from the later of "since" and
-   * the creation to the last check. Without a last check it is zero, and without "since" there is
-   * none.
+   * The PVC was created at 10:00. The finding begins at the later of "since" and the creation.
+   * Without a last check, the report vouches for no time after its beginning.
    */
   @ParameterizedTest
   @CsvSource({
-    // since, last checked, age
-    "2026-03-01T10:01:00Z, 2026-03-01T10:05:00Z, PT4M",
-    "2026-03-01T09:00:00Z, 2026-03-01T10:05:00Z, PT5M",
-    "2026-03-01T10:01:00Z, '', PT0S",
-    "'', 2026-03-01T10:05:00Z,"
+    // since, last checked, since of the finding, last check of the finding
+    "2026-03-01T10:01:00Z, 2026-03-01T10:05:00Z, 2026-03-01T10:01:00Z, 2026-03-01T10:05:00Z",
+    "2026-03-01T09:00:00Z, 2026-03-01T10:05:00Z, 2026-03-01T10:00:00Z, 2026-03-01T10:05:00Z",
+    "2026-03-01T10:01:00Z, '', 2026-03-01T10:01:00Z, 2026-03-01T10:01:00Z",
+    "'', 2026-03-01T10:05:00Z, , 2026-03-01T10:05:00Z"
   })
   void aCsiAddonsReportCountsFromThePvcsCreationToItsLastCheck(
-      String since, String lastChecked, Duration age) {
+      String since, String lastChecked, Instant expectedSince, Instant expectedLastChecked) {
     String report =
         "{'state': 'unhealthy', 'since': '%s', 'lastChecked': '%s'}".formatted(since, lastChecked);
     String annotations = "'annotations': {%s}".formatted(csiAddons("n", report));
     var claims = pvcCreatedAt(TIME, annotations, NONE);
     assertThat(PodStorageHealth.of(pod(PVC, NONE), claims, VOLUMES, NO_CSI_NODE).findings())
-        .extracting(Finding::source, finding -> finding.age(TIME.plusSeconds(3600)).orElse(null))
-        .containsExactly(tuple(Source.NODE, age));
+        .extracting(Finding::source, Finding::since, Finding::lastChecked)
+        .containsExactly(tuple(Source.NODE, expectedSince, expectedLastChecked));
   }
 
   @Test
