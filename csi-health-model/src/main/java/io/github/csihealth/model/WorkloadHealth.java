@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,39 +25,28 @@ import org.jspecify.annotations.Nullable;
  * StatusCondition condition = health.toCondition("StorageHealthy", generation, previous);
  * }</pre>
  *
- * <p>The group can also include PersistentVolumeClaims (PVCs) that none of its pods uses. Each has
- * an entry of its own in {@link #pods}, and counts as a pod in all methods of this class.
- *
- * @param pods the health of each pod, by pod name. A PVC that none of the pods uses has the key
- *     {@code pvc/NAME}, and an empty pod UID
+ * @param pods the health of each pod, by pod name
+ * @param unusedClaims the health of the group's PersistentVolumeClaims (PVCs) that none of its pods
+ *     uses, by PVC name. Each has an empty pod UID. They count in {@link #state}, {@link #worst},
+ *     {@link #since} and {@link #toCondition}, so a fault stays visible while its pod is missing
  * @param observedAt when the health was read
  */
-public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observedAt) {
+public record WorkloadHealth(
+    Map<String, PodStorageHealth> pods,
+    Map<String, PodStorageHealth> unusedClaims,
+    Instant observedAt) {
   /** The syntax of the reason of a {@code metav1.Condition}, with its limit of 1,024 characters. */
   private static final Pattern VALID_REASON = Pattern.compile("[A-Za-z]([\\w,:]{0,1022}\\w)?");
-
-  /** Starts the key of an unused PVC in {@link #pods}. A pod's name cannot contain a slash. */
-  private static final String UNUSED_CLAIM_PREFIX = "pvc/";
 
   private static final int MAX_FINDINGS_IN_MESSAGE = 3;
   private static final int MAX_FINDING_CODE_POINTS = 400;
 
-  /**
-   * A finding with its key in {@link #pods}: a pod's name, or {@code pvc/NAME} for an unused PVC.
-   */
-  private record KeyedFinding(String key, Finding finding) {
-
-    private boolean isUnusedClaim() {
-      return key.startsWith(UNUSED_CLAIM_PREFIX);
-    }
+  /** A finding with its place, such as {@code pod db-0, volume data} or {@code PVC data-db-0}. */
+  private record LocatedFinding(String place, Finding finding) {
 
     /** Returns the text of this finding in the message of a condition. */
     String describe() {
-      if (isUnusedClaim()) {
-        return truncate("PVC %s: %s".formatted(finding.claimName(), finding.condition()));
-      }
-      return truncate(
-          "pod %s, volume %s: %s".formatted(key, finding.volume(), finding.condition()));
+      return truncate(place + ": " + finding.condition());
     }
 
     private static String truncate(String text) {
@@ -69,8 +59,19 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
 
   public WorkloadHealth {
     requireNonNull(pods, "pods");
+    requireNonNull(unusedClaims, "unusedClaims");
     requireNonNull(observedAt, "observedAt");
     pods = ImmutableSortedMap.copyOf(pods);
+    unusedClaims = ImmutableSortedMap.copyOf(unusedClaims);
+  }
+
+  /** Creates the health of a group without unused PVCs. */
+  public WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observedAt) {
+    this(pods, /* unusedClaims= */ Map.of(), observedAt);
+  }
+
+  private Stream<PodStorageHealth> podsAndUnusedClaims() {
+    return Stream.concat(pods.values().stream(), unusedClaims.values().stream());
   }
 
   /**
@@ -78,7 +79,7 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
    * are none.
    */
   public HealthState state() {
-    return pods.values().stream()
+    return podsAndUnusedClaims()
         .map(PodStorageHealth::state)
         .min(Comparator.naturalOrder())
         .orElse(HealthState.NOT_REPORTED);
@@ -89,38 +90,46 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
    * result is empty if there are no findings.
    */
   public Optional<Finding> worst() {
-    return findingsWorstFirst().stream().findFirst().map(KeyedFinding::finding);
+    return findingsWorstFirst().stream().findFirst().map(LocatedFinding::finding);
   }
 
   /**
    * Returns since when the {@linkplain #worst worst} finding has held or, without findings, the
-   * latest time at which a pod's storage became healthy. The result is empty if no time is known.
+   * latest time at which a pod or unused PVC became healthy. The result is empty if no time is
+   * known.
    */
   public Optional<Instant> since() {
     Optional<Finding> worst = worst();
     if (worst.isPresent()) {
       return Optional.ofNullable(worst.get().since());
     }
-    return pods.values().stream()
-        .flatMap(pod -> pod.since().stream())
+    return podsAndUnusedClaims()
+        .flatMap(storage -> storage.since().stream())
         .max(Comparator.naturalOrder());
   }
 
-  private List<KeyedFinding> findingsWorstFirst() {
-    var findings = new ArrayList<KeyedFinding>();
+  private List<LocatedFinding> findingsWorstFirst() {
+    var findings = new ArrayList<LocatedFinding>();
     for (Map.Entry<String, PodStorageHealth> pod : pods.entrySet()) {
       for (Finding finding : pod.getValue().findings()) {
-        findings.add(new KeyedFinding(pod.getKey(), finding));
+        String place = "pod %s, volume %s".formatted(pod.getKey(), finding.volume());
+        findings.add(new LocatedFinding(place, finding));
       }
     }
-    findings.sort(Comparator.comparing(KeyedFinding::finding, PodStorageHealth.WORST_FIRST));
+    for (Map.Entry<String, PodStorageHealth> claim : unusedClaims.entrySet()) {
+      for (Finding finding : claim.getValue().findings()) {
+        findings.add(new LocatedFinding("PVC " + claim.getKey(), finding));
+      }
+    }
+    findings.sort(Comparator.comparing(LocatedFinding::finding, PodStorageHealth.WORST_FIRST));
     return findings;
   }
 
   /**
    * Returns a standard Kubernetes condition for this health. Its status is {@code False} if there
-   * is an adverse finding, even {@code Degraded}. It is {@code True} if there are pods and all are
-   * {@linkplain HealthState#REPORTED_HEALTHY reported healthy}, and otherwise {@code Unknown}.
+   * is an adverse finding, even {@code Degraded}. It is {@code True} if there are pods or unused
+   * PVCs, and all are {@linkplain HealthState#REPORTED_HEALTHY reported healthy}, and otherwise
+   * {@code Unknown}.
    *
    * <p>Kubernetes v1.37 stores nothing for a healthy volume, which thus looks like one that nobody
    * checks. There, the status is {@code True} only for health from a {@code HealthWatcher} or its
@@ -181,7 +190,7 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
   }
 
   private String message() {
-    List<KeyedFinding> findings = findingsWorstFirst();
+    List<LocatedFinding> findings = findingsWorstFirst();
     if (!findings.isEmpty()) {
       return summarize(findings);
     }
@@ -194,14 +203,14 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
   }
 
   private boolean hasNoPodsOrClaims() {
-    return pods.isEmpty();
+    return pods.isEmpty() && unusedClaims.isEmpty();
   }
 
-  private static String summarize(List<KeyedFinding> findings) {
+  private static String summarize(List<LocatedFinding> findings) {
     String listed =
         findings.stream()
             .limit(MAX_FINDINGS_IN_MESSAGE)
-            .map(KeyedFinding::describe)
+            .map(LocatedFinding::describe)
             .collect(joining("; "));
     int omitted = findings.size() - MAX_FINDINGS_IN_MESSAGE;
     return omitted > 0 ? listed + "; and " + omitted + " more" : listed;

@@ -98,10 +98,30 @@ class WorkloadHealthTest {
 
   @Test
   void theMessageNamesAPvcThatNoPodUses() {
-    var pods = Map.of("pvc/data", podWith(DEGRADED, "Slow", ""));
-    assertThat(
-            new WorkloadHealth(pods, NOW).toCondition("StorageHealthy", GENERATION, null).message())
+    var health = new WorkloadHealth(Map.of(), Map.of("data", podWith(DEGRADED, "Slow", "")), NOW);
+    assertThat(health.toCondition("StorageHealthy", GENERATION, null).message())
         .isEqualTo("PVC data: Degraded/Slow");
+  }
+
+  @Test
+  void anUnusedPvcCountsBesideAPodOfTheSameName() {
+    var lost = podWith(DATA_LOSS, "Lost", "");
+    var health = new WorkloadHealth(Map.of("db", HEALTHY), Map.of("db", lost), NOW);
+    assertThat(health.state()).isEqualTo(HealthState.UNHEALTHY);
+    assertThat(health.worst()).isEqualTo(lost.worst());
+    assertThat(health.since()).contains(THEN);
+  }
+
+  @Test
+  void unusedPvcsAloneDecideTheCondition() {
+    var recovered = new PodStorageHealth("", List.of(), /* isReportedHealthy= */ true, THEN);
+    var healthy = new WorkloadHealth(Map.of(), Map.of("data", recovered), NOW);
+    assertThat(healthy.toCondition("StorageHealthy", GENERATION, null).status()).isEqualTo("True");
+    assertThat(healthy.since()).contains(THEN);
+
+    var silent = new WorkloadHealth(Map.of(), Map.of("data", SILENT), NOW);
+    assertThat(silent.toCondition("StorageHealthy", GENERATION, null).reason())
+        .isEqualTo("NotReported");
   }
 
   @Test

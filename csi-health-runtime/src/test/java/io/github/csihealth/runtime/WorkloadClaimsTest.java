@@ -66,7 +66,7 @@ class WorkloadClaimsTest {
     HealthWatcher watcher = fixture.watcher();
     watcher.onOwnerChange(owner -> {
       // Count a callback only if it can already see the fault.
-      if (watcher.ofPods("shop", "app=db").pods().containsKey("pvc/data-db-1")) {
+      if (watcher.ofPods("shop", "app=db").unusedClaims().containsKey("data-db-1")) {
         owners.add(owner);
       }
     });
@@ -78,6 +78,7 @@ class WorkloadClaimsTest {
         "a callback",
         () -> owners.contains(new PodOwner("Database", "shop", "db", /* uid= */ "u")));
     assertThat(watcher.ofPods("shop", "app=web").pods()).isEmpty();
+    assertThat(watcher.ofPods("shop", "app=web").unusedClaims()).isEmpty();
     Provisioned.deleteClaim(server, "shop", "data-db-1");
     fixture.awaitCondition("True/Healthy");
   }
@@ -140,7 +141,8 @@ class WorkloadClaimsTest {
     cluster.monitor().report("shop", "scratch", DATA_LOSS, "Corrupt");
     fixture.awaitCondition("False/Corrupt");
     fixture.awaitCondition(selected, "True/Healthy");
-    assertThat(selected.get().pods()).containsOnlyKeys("db-0", "pvc/spare");
+    assertThat(selected.get().pods()).containsOnlyKeys("db-0");
+    assertThat(selected.get().unusedClaims()).containsOnlyKeys("spare");
 
     cluster.monitor().failCalls("shop", "spare");
     eventually(

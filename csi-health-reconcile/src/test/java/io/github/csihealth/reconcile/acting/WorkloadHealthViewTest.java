@@ -91,12 +91,15 @@ class WorkloadHealthViewTest {
   @Test
   void theMatchingPodsAreHealthyUntilAFaultIsReported() {
     assertThat(ofPods("app=db").pods()).containsOnlyKeys("db-0", "db-1");
+    assertThat(ofPods("app=db").unusedClaims()).isEmpty();
     assertThat(ofPods("app=web").pods()).isEmpty();
+    assertThat(ofPods("app=web").unusedClaims()).isEmpty();
     assertThat(reasonOfDatabase()).isEqualTo("Healthy");
     assertThat(takeChangedPods()).isEmpty();
     shop.storeHealthAndPoll(DATA, DEGRADED);
     assertThat(takeChangedPods()).containsExactly("db-0");
     assertThat(ofPods("app=db").pods()).containsOnlyKeys("db-0", "db-1");
+    assertThat(ofPods("app=db").unusedClaims()).isEmpty();
     assertThat(reasonOfDatabase()).isEqualTo("Fault");
     assertThat(shop.view().claim("shop", DATA).orElseThrow().health().has(DEGRADED)).isTrue();
   }
@@ -185,6 +188,7 @@ class WorkloadHealthViewTest {
     assertThat(reasonOfDatabase()).isEqualTo("NoHeartbeat");
     shop.view().setUnmonitoredDrivers(Set.of("nfs"));
     assertThat(ofPods("app=db").pods()).containsOnlyKeys("db-1");
+    assertThat(ofPods("app=db").unusedClaims()).isEmpty();
     shop.storeHealthAndPoll(DATA, DEGRADED);
     assertThat(reasonOfDatabase()).isEqualTo("Fault");
   }
@@ -286,12 +290,15 @@ class WorkloadHealthViewTest {
     }
     assertThat(takeChangedPods()).containsExactly("db-0");
     assertThat(ofPods("app=db").pods()).containsOnlyKeys("db-1");
+    assertThat(ofPods("app=db").unusedClaims()).isEmpty();
     setAppLabel(DATA, "other");
     assertThat(takeChangedPods()).as("only new health of the PVC changes its former pod").isEmpty();
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     assertThat(takeChangedPods()).containsExactly("db-0");
-    assertThat(ofPods("app=db").pods()).containsOnlyKeys("db-1", "pvc/" + DATA);
+    assertThat(ofPods("app=db").pods()).containsOnlyKeys("db-1");
+    assertThat(ofPods("app=db").unusedClaims()).containsOnlyKeys(DATA);
     assertThat(ofPods("app=web").pods()).isEmpty();
+    assertThat(ofPods("app=web").unusedClaims()).isEmpty();
     shop.remove(CLAIMS, DATA);
     assertThat(takeChangedPods()).containsExactly("db-0");
     assertThat(Reachable.strings(shop.view())).doesNotContain("shop/" + DATA, "shop/db-0");
@@ -305,7 +312,8 @@ class WorkloadHealthViewTest {
     shop.resumeWatch();
     shop.setPodStatus("old", "Failed");
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
-    assertThat(ofPods("app=old").pods()).containsOnlyKeys("pvc/" + DATA);
+    assertThat(ofPods("app=old").pods()).isEmpty();
+    assertThat(ofPods("app=old").unusedClaims()).containsOnlyKeys(DATA);
   }
 
   @Test
@@ -327,7 +335,8 @@ class WorkloadHealthViewTest {
     assertThat(reason(ofPods("!canary"))).isEqualTo("Healthy");
     shop.addClaim("shop", "unused");
     shop.storeHealthAndPoll("unused", INACCESSIBLE);
-    assertThat(ofPods("!canary").pods()).containsOnlyKeys("db-1", "pvc/unused");
+    assertThat(ofPods("!canary").pods()).containsOnlyKeys("db-1");
+    assertThat(ofPods("!canary").unusedClaims()).containsOnlyKeys("unused");
   }
 
   @Test
@@ -339,6 +348,7 @@ class WorkloadHealthViewTest {
     shop.storeHealthAndPoll("db-0-tmp", INACCESSIBLE);
     shop.remove(PODS, "db-0");
     assertThat(ofPods("app=db").pods()).containsOnlyKeys("db-1");
+    assertThat(ofPods("app=db").unusedClaims()).isEmpty();
   }
 
   @Test
@@ -361,7 +371,8 @@ class WorkloadHealthViewTest {
     shop.addClaim("shop", "unused");
     List.of(DATA, "unused").forEach(claim -> setAppLabel(claim, "db"));
     shop.storeHealthAndPoll("log-db-0", INACCESSIBLE);
-    assertThat(ofClaims("app=db").pods()).containsOnlyKeys("db-0", "pvc/unused");
+    assertThat(ofClaims("app=db").pods()).containsOnlyKeys("db-0");
+    assertThat(ofClaims("app=db").unusedClaims()).containsOnlyKeys("unused");
     assertThat(reason(ofClaims("app=db"))).isEqualTo("Healthy");
     shop.failNode("node-of-db-0", Shop.DRIVER);
     assertThat(reason(ofClaims("app=db"))).isEqualTo("NoPath");

@@ -31,7 +31,8 @@ public final class WorkloadSelection {
   private final String namespace;
   private final LabelSelector selector;
   private final Instant now;
-  private final Map<String, PodStorageHealth> healthByName = new HashMap<>();
+  private final Map<String, PodStorageHealth> healthByPod = new HashMap<>();
+  private final Map<String, PodStorageHealth> healthByUnusedClaim = new HashMap<>();
 
   public WorkloadSelection(
       ObservedClaims claims,
@@ -56,7 +57,7 @@ public final class WorkloadSelection {
     var usedClaims = new HashSet<String>();
     for (Pod pod : pods.inNamespace(namespace)) {
       if (selector.matches(pod.labels())) {
-        addIfReported(pod.name(), pods.refreshHealth(pod, now));
+        addIfReported(healthByPod, pod.name(), pods.refreshHealth(pod, now));
         pod.volumes().forEach(volume -> usedClaims.add(volume.claimName()));
       }
     }
@@ -65,10 +66,10 @@ public final class WorkloadSelection {
           && !claim.health().isHealthy()
           && !usedClaims.contains(claim.name())
           && belongsToWorkload(claim)) {
-        addIfReported(nameOf(claim), reportedOn(claim));
+        addIfReported(healthByUnusedClaim, claim.name(), reportedOn(claim));
       }
     }
-    return new WorkloadHealth(healthByName, now);
+    return new WorkloadHealth(healthByPod, healthByUnusedClaim, now);
   }
 
   /** Whether a PVC that no matching pod uses belongs to the workload all the same. */
@@ -97,19 +98,22 @@ public final class WorkloadSelection {
       for (Pod pod : users) {
         if (visitedPods.add(pod.name())) {
           PodStorageHealth health = pods.refreshHealth(pod, now);
-          addIfReported(pod.name(), pods.restrictToClaims(pod, health, names::contains));
+          addIfReported(
+              healthByPod, pod.name(), pods.restrictToClaims(pod, health, names::contains));
         }
       }
       if (users.isEmpty()) {
         Pod standIn = standIn(claim);
         pods.updateGracePeriods(standIn, now);
-        addIfReported(nameOf(claim), pods.withFreshness(standIn, reportedOn(claim), now));
+        addIfReported(
+            healthByUnusedClaim, claim.name(), pods.withFreshness(standIn, reportedOn(claim), now));
       }
     }
-    return new WorkloadHealth(healthByName, now);
+    return new WorkloadHealth(healthByPod, healthByUnusedClaim, now);
   }
 
-  private void addIfReported(String name, PodStorageHealth health) {
+  private static void addIfReported(
+      Map<String, PodStorageHealth> healthByName, String name, PodStorageHealth health) {
     if (health.state() != HealthState.NOT_REPORTED) {
       healthByName.put(name, health);
     }
@@ -130,10 +134,6 @@ public final class WorkloadSelection {
     }
     Optional<Instant> start = failures.failedSince(claim, Set.of(stored.severity()), now);
     return Findings.withSince(stored, start.orElse(stored.since()));
-  }
-
-  private static String nameOf(Claim claim) {
-    return "pvc/" + claim.name();
   }
 
   /** Returns a placeholder pod with only this PVC, and no node. */
