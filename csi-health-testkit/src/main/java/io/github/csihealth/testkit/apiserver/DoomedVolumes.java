@@ -31,7 +31,7 @@ record DoomedVolumes(InMemoryApiServer server, List<ObjectNode> claims) {
     var objects = new FakeObjects(server);
     List<String> lost =
         claims.stream()
-            .filter(claim -> !server.wasDeletedByTest(Json.metadata(claim, "uid")))
+            .filter(claim -> !server.fixture().hasDeleted(Json.metadata(claim, "uid")))
             .filter(claim -> objects.volumeOf(claim).map(FakeVolumes::hasDeletePolicy).orElse(true))
             .map(claim ->
                 "%s of PVC %s/%s"

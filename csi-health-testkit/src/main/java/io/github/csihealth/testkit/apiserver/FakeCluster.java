@@ -128,11 +128,13 @@ public final class FakeCluster implements AutoCloseable {
     server.addControllers(() -> runAndRecordFailure(this::runUntilIdle));
     // Otherwise the background thread would decide whether a deletion by the test finds a
     // finalizer.
-    server.afterCreateOrDelete(() -> {
-      if (enabledControllers.containsKey(Controller.CLAIM_PROTECTION)) {
-        protection.syncChangedClaims();
-      }
-    });
+    server
+        .fixture()
+        .afterCreateOrDelete(() -> {
+          if (enabledControllers.containsKey(Controller.CLAIM_PROTECTION)) {
+            protection.syncChangedClaims();
+          }
+        });
     syncPeriodically(
         Executors.newSingleThreadScheduledExecutor(
             new ThreadFactoryBuilder().setNameFormat("fake-cluster").setDaemon(true).build()),

@@ -2,13 +2,11 @@ package io.github.csihealth.testkit.apiserver;
 
 import static com.google.common.base.Preconditions.checkState;
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
-import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
-import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import static io.github.csihealth.testkit.apiserver.FixtureWrites.callTranslatingErrors;
+import static io.github.csihealth.testkit.apiserver.FixtureWrites.runTranslatingErrors;
 import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_NAMESPACE;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.PackageVersion;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
@@ -16,12 +14,9 @@ import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.VolumeHealthCondition;
-import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.internal.ObjectIndex;
 import io.github.csihealth.testkit.internal.ServerInternals;
 import io.github.csihealth.testkit.internal.ServerInternals.Deletion;
-import io.github.csihealth.testkit.internal.VolumeObjects;
-import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
 import io.github.csihealth.testkit.internal.apiserver.base.DeleteOptions;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
@@ -33,7 +28,6 @@ import io.github.csihealth.testkit.internal.apiserver.http.Reply;
 import io.github.csihealth.testkit.internal.apiserver.http.Request;
 import io.github.csihealth.testkit.internal.apiserver.http.RequestRouter;
 import io.github.csihealth.testkit.internal.apiserver.store.HealthSetter;
-import io.github.csihealth.testkit.internal.apiserver.store.MergePatch;
 import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
 import io.github.csihealth.testkit.internal.apiserver.store.ResourceTypes;
 import io.github.csihealth.testkit.internal.apiserver.store.Writes;
@@ -47,14 +41,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
-import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -153,7 +142,7 @@ public final class InMemoryApiServer implements AutoCloseable {
                 server::exclusively,
                 server::deletions,
                 () -> server.store.exclusively(server.fixtureFaults::erased),
-                server.uidsDeletedByTest::clear,
+                server.fixture::forgetDeletions,
                 server.router::setUnusualReads));
   }
 
@@ -162,10 +151,9 @@ public final class InMemoryApiServer implements AutoCloseable {
   private final FaultPlan faults = new FaultPlan();
   private final Queue<ApiRequest> requests = new ConcurrentLinkedQueue<>();
   private final Queue<String> rejections = new ConcurrentLinkedQueue<>();
-  private final List<Runnable> afterCreateOrDelete = new CopyOnWriteArrayList<>();
-  private final Set<String> uidsDeletedByTest = ConcurrentHashMap.newKeySet();
   private final FixtureFaults fixtureFaults = new FixtureFaults(store);
   private final Writes writes;
+  private final FixtureWrites fixture;
   private final HealthSetter health;
   private final RequestRouter router;
   private final HttpEndpoint endpoint;
@@ -176,6 +164,7 @@ public final class InMemoryApiServer implements AutoCloseable {
 
   private InMemoryApiServer(InstantSource clock, KubernetesVersion version) throws IOException {
     writes = new Writes(store, types, clock, version);
+    fixture = new FixtureWrites(store, types, writes, fixtureFaults);
     health = new HealthSetter(store, writes, clock);
     this.clock = clock;
     router = new RequestRouter(store, types, writes, LOGGER);
@@ -188,6 +177,10 @@ public final class InMemoryApiServer implements AutoCloseable {
 
   ObjectStore store() {
     return store;
+  }
+
+  FixtureWrites fixture() {
+    return fixture;
   }
 
   /** Returns the faults that the test has stored. The caller holds the server's lock. */
@@ -249,11 +242,6 @@ public final class InMemoryApiServer implements AutoCloseable {
   /** Runs the controllers before and after each HTTP request, while the server's lock is held. */
   void addControllers(Runnable runUntilIdle) {
     router.addControllers(runUntilIdle);
-  }
-
-  /** Runs the action at the end of {@link #create} and {@link #delete}, under the server's lock. */
-  void afterCreateOrDelete(Runnable action) {
-    afterCreateOrDelete.add(action);
   }
 
   private List<Deletion> deletions() {
@@ -365,21 +353,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    *     would find one of its health conditions. Nothing is stored then
    */
   public String create(String json) {
-    JsonNode given = callTranslatingErrors(() -> Json.parse(json));
-    return store.exclusively(() -> {
-      ObjectNode created =
-          callTranslatingErrors(() ->
-              writes.createAsGiven(
-                  given,
-                  object ->
-                      DroppedConditions.requireNone(given, object, types.of(given), version())));
-      var key =
-          new ObjectKey(
-              types.of(given), Json.metadata(created, "namespace"), Json.metadata(created, "name"));
-      fixtureFaults.record(key, /* before= */ MissingNode.getInstance(), created);
-      afterCreateOrDelete.forEach(Runnable::run);
-      return Json.write(store.get(key).orElse(created));
-    });
+    return fixture.create(json);
   }
 
   /**
@@ -408,26 +382,12 @@ public final class InMemoryApiServer implements AutoCloseable {
    * @return whether the object existed
    */
   public boolean delete(String resource, String namespace, String name) {
-    ObjectKey key = key(resource, namespace, name);
-    return store.exclusively(() -> {
-      Optional<ObjectNode> object = store.get(key);
-      if (object.isPresent()) {
-        uidsDeletedByTest.add(Json.metadata(object.get(), "uid"));
-        deleteAsController(key);
-        afterCreateOrDelete.forEach(Runnable::run);
-      }
-      return object.isPresent();
-    });
+    return fixture.delete(key(resource, namespace, name));
   }
 
   /** Deletes an object that exists. */
   void deleteAsController(ObjectKey key) {
     writes.delete(key, DeleteOptions.NONE);
-  }
-
-  /** Whether the object with this UID was passed to {@link #delete}. */
-  boolean wasDeletedByTest(String uid) {
-    return uidsDeletedByTest.contains(uid);
   }
 
   /**
@@ -443,7 +403,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    *     no reader would find one of its health conditions. Nothing is stored then
    */
   public String patchStatus(String resource, String namespace, String name, String mergePatch) {
-    return patch(
+    return fixture.patch(
         WriteTarget.ofTest(key(resource, namespace, name), WriteTarget.STATUS), mergePatch);
   }
 
@@ -457,27 +417,8 @@ public final class InMemoryApiServer implements AutoCloseable {
    *     no reader would find one of its health conditions. Nothing is stored then
    */
   public String patch(String resource, String namespace, String name, String mergePatch) {
-    return patch(
+    return fixture.patch(
         WriteTarget.ofTest(key(resource, namespace, name), WriteTarget.NO_SUBRESOURCE), mergePatch);
-  }
-
-  private String patch(WriteTarget target, String mergePatch) {
-    JsonNode patch = Json.parse(mergePatch);
-    Consumer<ObjectNode> check =
-        stored -> DroppedConditions.requireNone(patch, stored, target.type(), version());
-    return Json.write(
-        update(
-            target.key(), () -> writes.patch(target, old -> MergePatch.apply(old, patch), check)));
-  }
-
-  /** Runs a write of the test to an existing object, and returns the object as it is stored. */
-  private ObjectNode update(ObjectKey key, Supplier<ObjectNode> write) {
-    return store.exclusively(() -> {
-      ObjectNode before = callTranslatingErrors(() -> store.require(key));
-      ObjectNode after = callTranslatingErrors(write);
-      fixtureFaults.record(key, before, after);
-      return after;
-    });
   }
 
   /**
@@ -493,14 +434,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    */
   public BoundClaim boundClaim(
       String namespace, String claimName, String driver, String volumeHandle) {
-    String claimUid = UUID.randomUUID().toString();
-    String volumeName = "pvc-" + claimUid;
-    var objects = new VolumeObjects(namespace, claimName, claimUid);
-    create(objects.claim(volumeName, "Bound", VolumeHealthStatus.ABSENT).toString());
-    ObjectNode volume = objects.volume(volumeName, driver, volumeHandle, "Bound");
-    objectAt(volume, "/spec").put("persistentVolumeReclaimPolicy", "Delete");
-    create(volume.toString());
-    return new BoundClaim(claimUid, volumeName);
+    return fixture.createBoundClaim(namespace, claimName, driver, volumeHandle);
   }
 
   /**
@@ -511,7 +445,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    * @throws IllegalArgumentException if the pod already exists
    */
   public Pod runPod(String namespace, String pod, String node, String... claims) {
-    return createRunningPod(
+    return fixture.createRunningPod(
         namespace, pod, node, Stream.of(claims).map(claim -> Map.entry(claim, claim)).toList());
   }
 
@@ -523,31 +457,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    * @throws IllegalArgumentException if the pod already exists
    */
   public Pod runPod(String namespace, String pod, String node, Map<String, String> claimsByVolume) {
-    return createRunningPod(namespace, pod, node, claimsByVolume.entrySet());
-  }
-
-  private Pod createRunningPod(
-      String namespace,
-      String pod,
-      String node,
-      Iterable<Map.Entry<String, String>> claimsByVolume) {
-    ObjectNode created = Json.object().put("kind", "Pod");
-    created.putObject("metadata").put("namespace", namespace).put("name", pod);
-    ObjectNode spec = created.putObject("spec").put("nodeName", node);
-    ObjectNode container = spec.putArray("containers").addObject().put("name", "main");
-    container.put("image", "example.com/app");
-    for (Map.Entry<String, String> entry : claimsByVolume) {
-      String volumeName = entry.getKey();
-      String claimName = entry.getValue();
-      arrayAt(container, "/volumeMounts")
-          .addObject()
-          .put("name", volumeName)
-          .put("mountPath", "/" + volumeName);
-      ObjectNode volume = arrayAt(spec, "/volumes").addObject().put("name", volumeName);
-      volume.putObject("persistentVolumeClaim").put("claimName", claimName);
-    }
-    created.putObject("status").put("phase", "Running");
-    return Pod.parse(create(Json.write(created)));
+    return fixture.createRunningPod(namespace, pod, node, claimsByVolume.entrySet());
   }
 
   /**
@@ -566,7 +476,7 @@ public final class InMemoryApiServer implements AutoCloseable {
       String namespace, String claim, Instant since, VolumeHealthCondition... conditions) {
     ObjectKey key = key(CLAIMS, namespace, claim);
     return Claim.fromTree(
-        update(
+        fixture.update(
             key,
             () -> {
               if (monitor != null) {
@@ -780,21 +690,5 @@ public final class InMemoryApiServer implements AutoCloseable {
   ObjectKey key(String resource, String namespace, String name) {
     ResourceType type = types.named(resource);
     return new ObjectKey(type, type.namespaced() ? namespace : NO_NAMESPACE, name);
-  }
-
-  private static void runTranslatingErrors(Runnable action) {
-    callTranslatingErrors(() -> {
-      action.run();
-      return true;
-    });
-  }
-
-  /** Runs an action, and rethrows an error of the API as an {@link IllegalArgumentException}. */
-  private static <T> T callTranslatingErrors(Supplier<T> action) {
-    try {
-      return action.get();
-    } catch (ApiException e) {
-      throw new IllegalArgumentException(e.getMessage(), e);
-    }
   }
 }
