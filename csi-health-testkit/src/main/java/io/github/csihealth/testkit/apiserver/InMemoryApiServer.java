@@ -6,6 +6,7 @@ import static io.github.csihealth.testkit.apiserver.FixtureWrites.callTranslatin
 import static io.github.csihealth.testkit.apiserver.FixtureWrites.runTranslatingErrors;
 import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_NAMESPACE;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.PackageVersion;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.Claim;
@@ -438,7 +439,8 @@ public final class InMemoryApiServer implements AutoCloseable {
   }
 
   /**
-   * Creates a Running pod on the given node, and returns it.
+   * Creates a Running pod on the given node, and returns it. To give it labels, call {@link
+   * #labelPod}.
    *
    * @param claims the names of the PVCs that the pod mounts. Each becomes a pod volume of the same
    *     name
@@ -458,6 +460,17 @@ public final class InMemoryApiServer implements AutoCloseable {
    */
   public Pod runPod(String namespace, String pod, String node, Map<String, String> claimsByVolume) {
     return fixture.createRunningPod(namespace, pod, node, claimsByVolume.entrySet());
+  }
+
+  /**
+   * Adds labels to a pod, as {@code kubectl label --overwrite} does. Its other labels stay.
+   *
+   * @return the updated pod
+   * @throws IllegalArgumentException if the pod does not exist, or a label is invalid
+   */
+  public Pod labelPod(String namespace, String pod, Map<String, String> labels) {
+    JsonNode mergePatch = Json.tree(Map.of("metadata", Map.of("labels", labels)));
+    return Pod.parse(patch(PODS, namespace, pod, Json.write(mergePatch)));
   }
 
   /**

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -21,6 +22,24 @@ class InMemoryApiServerTest {
       InMemoryApiServer.start(() -> Instant.parse("2026-11-29T10:00:00.5Z"));
 
   private final Rest rest = new Rest(server);
+
+  @Test
+  void labelsAreAddedToThoseThatAPodHas() {
+    server.runPod("shop", "db-0", "n-1");
+    server.labelPod("shop", "db-0", Map.of("app", "db", "role", "standby"));
+    assertThat(server.labelPod("shop", "db-0", Map.of("role", "primary")).labels())
+        .isEqualTo(Map.of("app", "db", "role", "primary"));
+  }
+
+  @Test
+  void anInvalidLabelOrAMissingPodIsRejected() {
+    server.runPod("shop", "db-0", "n-1");
+    assertThatThrownBy(() -> server.labelPod("shop", "db-0", Map.of("app", "not valid")))
+        .isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> server.labelPod("shop", "db-1", Map.of("app", "db")))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("db-1");
+  }
 
   @Test
   void boundClaimAndVolumeNameEachOther() {
