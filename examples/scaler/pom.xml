@@ -20,7 +20,7 @@
   <dependencies>
     <dependency>
       <groupId>io.github.csihealth</groupId>
-      <artifactId>csi-health-reconcile</artifactId>
+      <artifactId>csi-health-runtime</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fabric8</groupId>
@@ -48,6 +48,11 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-jdk-platform-logging</artifactId>
       <scope>runtime</scope>
     </dependency>
     <dependency>

@@ -5,10 +5,8 @@ import com.google.common.collect.ListMultimap;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /** All PVCs of the cluster at one poll, indexed to find those that concern a StatefulSet. */
@@ -29,8 +27,7 @@ final class ClaimIndex {
   /**
    * Indexes the PVCs.
    *
-   * @param podsByNamespace the pods of each namespace with a Terminating PVC. A namespace is absent
-   *     if RBAC forbids listing its pods
+   * @param podsByNamespace the pods of each namespace with a Terminating PVC
    */
   ClaimIndex(List<ListedClaim> claims, Map<String, List<Pod>> podsByNamespace) {
     this.podsByNamespace = podsByNamespace;
@@ -80,39 +77,21 @@ final class ClaimIndex {
   }
 
   /**
-   * Returns the name of a Terminating PVC that a pod of the StatefulSet may still be using, even if
-   * the template does not name that PVC.
+   * Returns the name of a Terminating PVC that a pod of the StatefulSet still uses, even if the
+   * template does not name that PVC.
    */
   Optional<String> terminatingInPodOf(StatefulSet set) {
     return terminatingByNamespace.get(set.getMetadata().getNamespace()).stream()
         .map(ListedClaim::name)
-        .filter(claimName -> mayUse(set, claimName))
+        .filter(claimName -> uses(set, claimName))
         .findFirst();
   }
 
-  private boolean mayUse(StatefulSet set, String claimName) {
-    List<Pod> pods = podsByNamespace.get(set.getMetadata().getNamespace());
-    if (pods == null) {
-      // RBAC forbids listing the pods, so assume that a pod of an earlier template uses the PVC.
-      return mayRunAnotherTemplate(set);
-    }
-    return pods.stream()
+  private boolean uses(StatefulSet set, String claimName) {
+    return podsByNamespace.getOrDefault(set.getMetadata().getNamespace(), List.of()).stream()
         .filter(pod -> pod.hasOwnerReferenceFor(set))
         .flatMap(pod -> pod.getSpec().getVolumes().stream())
         .map(Volume::getPersistentVolumeClaim)
         .anyMatch(source -> source != null && claimName.equals(source.getClaimName()));
-  }
-
-  /** Whether a pod of the StatefulSet may have been created from an earlier template. */
-  private static boolean mayRunAnotherTemplate(StatefulSet set) {
-    var status = Objects.requireNonNullElseGet(set.getStatus(), StatefulSetStatus::new);
-    Long observed = status.getObservedGeneration();
-    boolean isStatusStale = observed != null && observed < set.getMetadata().getGeneration();
-    boolean isRollingOut = !Objects.equals(status.getCurrentRevision(), status.getUpdateRevision());
-    // After a rollback, the revisions are equal, although a pod may still run another revision.
-    boolean hasOutdatedPod =
-        Objects.requireNonNullElse(status.getUpdatedReplicas(), 0)
-            < Objects.requireNonNullElse(status.getReplicas(), 0);
-    return isStatusStale || isRollingOut || hasOutdatedPod;
   }
 }

@@ -26,7 +26,7 @@ class ControllerManagerRealTest {
     var clock = new ManualClock(Instant.now());
     var cluster = new ControlPlane();
     try (var admin = TestServer.client(cluster.kubeconfig());
-        var scaler =
+        var restricted =
             TestServer.client(cluster.kubeconfig("csi-health-scaler", Path.of("rbac.yaml")))) {
       var retaining = Database.create(admin, "retaining");
       var deleting = Database.create(admin, "deleting");
@@ -36,15 +36,16 @@ class ControllerManagerRealTest {
       List<String> retained = retaining.claimUids();
       List<String> endangered = deleting.claimUids();
 
-      Scaler.start(scaler, clock, clock.scheduler());
-      retaining.report("data-db-1", clock.instant(), INACCESSIBLE);
-      deleting.report("data-db-1", clock.instant(), INACCESSIBLE);
-      clock.advance(Duration.ofMinutes(12));
-      cluster.await(() -> admin.pods().inNamespace("retaining").list().getItems().isEmpty());
-      assertThat(deleting.events()).containsExactly("NotScalingDown");
+      try (var scaler = new RunningScaler(restricted, clock, RunningScaler.TRUSTING)) {
+        retaining.report("data-db-1", clock.instant(), INACCESSIBLE);
+        deleting.report("data-db-1", clock.instant(), INACCESSIBLE);
+        scaler.runFor(Duration.ofMinutes(12));
+        cluster.await(() -> admin.pods().inNamespace("retaining").list().getItems().isEmpty());
+        assertThat(deleting.events()).containsExactly("NotScalingDown");
 
-      retaining.report("data-db-1", clock.instant()); // It is healthy again.
-      clock.advance(Duration.ofMinutes(5));
+        retaining.report("data-db-1", clock.instant()); // It is healthy again.
+        scaler.runFor(Duration.ofMinutes(5));
+      }
       cluster.await(() -> retaining.readyReplicas() == 2);
       assertThat(retaining.events()).containsExactlyInAnyOrder("ScaledDown", "ScaledUp");
       assertThat(retaining.claimUids()).isEqualTo(retained);

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /** The StatefulSet in {@code database.yaml}. */
 record Database(KubernetesClient client, String namespace) {
 
-  private static final String DRIVER = "disk.example.com";
+  static final String DRIVER = "disk.example.com";
   private static final String PROTECTION = "kubernetes.io/pvc-protection";
 
   static Database create(KubernetesClient client, String namespace) {
@@ -79,9 +79,44 @@ record Database(KubernetesClient client, String namespace) {
         .toList();
   }
 
-  /** Creates the unbound PVCs of two replicas, after removing any Terminating ones. */
+  /** Creates the PVCs of two replicas, each with a volume. */
   void createClaims() {
+    createUnboundClaims();
+    List.of("data-db-0", "data-db-1").forEach(this::bind);
+  }
+
+  /** Creates a CSI volume, and binds the PVC to it. */
+  void bind(String name) {
+    String uid = claim(name).get().getMetadata().getUid();
+    var volume =
+        client.resource(
+            """
+            apiVersion: v1
+            kind: PersistentVolume
+            metadata: {name: pvc-%1$s}
+            spec:
+              accessModes: [ReadWriteOnce]
+              capacity: {storage: 1Gi}
+              csi: {driver: %2$s, volumeHandle: disk-%1$s}
+              claimRef: {namespace: %3$s, name: %4$s, uid: '%1$s'}
+            """
+                .formatted(uid, DRIVER, namespace, name));
+    volume.create();
+    var merge = PatchContext.of(PatchType.JSON_MERGE);
+    String bound = "{\"status\": {\"phase\": \"Bound\"}}";
+    volume.subresource("status").patch(merge, bound);
+    claim(name).patch(merge, "{\"spec\": {\"volumeName\": \"pvc-%s\"}}".formatted(uid));
+    claim(name).subresource("status").patch(merge, bound);
+  }
+
+  /** Replaces the PVCs of the two replicas with unbound ones. */
+  void recreateClaimsUnbound() {
+    List.of("data-db-0", "data-db-1").forEach(name -> claim(name).delete());
     removeDeletedClaims();
+    createUnboundClaims();
+  }
+
+  private void createUnboundClaims() {
     var template = statefulSet().get().getSpec().getVolumeClaimTemplates().get(0);
     for (int i = 0; i < 2; i++) {
       client

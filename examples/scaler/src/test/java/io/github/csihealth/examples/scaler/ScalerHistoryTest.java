@@ -9,7 +9,6 @@ import io.github.csihealth.testkit.cluster.LiveCluster;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.Future;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
@@ -40,12 +39,11 @@ class ScalerHistoryTest {
 
   private static AutoCloseable startScaler(LiveCluster cluster) {
     var client = TestServer.client(cluster.server().kubeconfig());
-    var scheduler = cluster.clock().scheduler();
-    Future<?> loop = Scaler.start(client, cluster.clock(), scheduler);
+    var scaler = new RunningScaler(client, cluster.clock(), RunningScaler.TRUSTING);
     return () -> {
-      scheduler.shutdown();
-      client.close();
-      assertThat(loop).as("the scaler has not crashed").isCancelled();
+      try (client) {
+        scaler.close();
+      }
     };
   }
 

@@ -11,11 +11,8 @@ import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.testkit.ManualClock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,8 +29,7 @@ class ScalerTest {
   private TestServer server;
   private KubernetesClient client;
   private Database database;
-  private ScheduledExecutorService scheduler;
-  private final List<Future<?>> loops = new ArrayList<>();
+  private RunningScaler scaler;
 
   @BeforeEach
   void start() throws Exception {
@@ -41,7 +37,7 @@ class ScalerTest {
     client = server.client();
     database = Database.create(client, "shop-" + UUID.randomUUID());
     database.createClaims();
-    startScaler();
+    scaler = new RunningScaler(client, clock, RunningScaler.TRUSTING);
   }
 
   /** {@link ScalerRealTest} overrides this, to run the same tests on a real server. */
@@ -49,79 +45,76 @@ class ScalerTest {
     return TestServer.inMemory(clock);
   }
 
-  private void startScaler() {
-    scheduler = clock.scheduler();
-    loops.add(Scaler.start(client, clock, scheduler));
+  private void restartScaler(String... flags) {
+    scaler.close();
+    scaler = new RunningScaler(client, clock, flags);
   }
 
   @AfterEach
   void stop() throws Exception {
+    scaler.close();
     client.apps().statefulSets().inNamespace(database.namespace()).delete();
     client.close();
     server.close();
-    assertThat(loops)
-        .as("no scaler has crashed")
-        .allMatch(loop -> loop.isCancelled() || !loop.isDone());
   }
 
   @Test
   void aDatabaseStopsWhenAVolumeWasInaccessibleForTenMinutes() {
     report("data-db-1", INACCESSIBLE);
-    clock.advance(Duration.ofMinutes(9));
+    scaler.runFor(Duration.ofMinutes(9));
     assertThat(database.replicas()).isEqualTo(2);
-    clock.advance(Duration.ofMinutes(1));
+    scaler.runFor(Duration.ofMinutes(1));
     assertThat(database.replicas()).isZero();
   }
 
   @Test
   void aPollOneSecondBeforeTheTenMinutesStopsNothing() {
-    clock.advance(Duration.ofSeconds(1)); // The scaler polls at each full and half minute.
+    scaler.runFor(Duration.ofSeconds(1)); // The scaler polls at each full and half minute.
     report("data-db-1", INACCESSIBLE);
-    clock.advance(Duration.ofMinutes(9).plusSeconds(59));
+    scaler.runFor(Duration.ofMinutes(9).plusSeconds(59));
     assertReplicasAndEvents(2);
   }
 
   @Test
   void otherStatusesStopNothing() {
     report("data-db-1", DEGRADED, DATA_LOSS);
-    clock.advance(Duration.ofMinutes(11));
+    scaler.runFor(Duration.ofMinutes(11));
     assertReplicasAndEvents(2);
   }
 
   @Test
   void theClusterIsPolledEveryThirtySeconds() {
     report("data-db-1", INACCESSIBLE);
-    clock.advance(Duration.ofMinutes(10));
+    scaler.runFor(Duration.ofMinutes(10));
     reportHealthy("data-db-1");
-    clock.advance(Duration.ofSeconds(29));
+    scaler.runFor(Duration.ofSeconds(29));
     assertThat(database.replicas()).isZero();
-    clock.advance(Duration.ofSeconds(1));
+    scaler.runFor(Duration.ofSeconds(1));
     assertThat(database.replicas()).isEqualTo(2);
   }
 
   @Test
   void aDatabaseRestartsWhenTheVolumeIsAccessible() {
     report("data-db-1", INACCESSIBLE);
-    clock.advance(Duration.ofMinutes(10));
+    scaler.runFor(Duration.ofMinutes(10));
     report("data-db-1", DEGRADED);
-    clock.advance(Duration.ofMinutes(1));
+    scaler.runFor(Duration.ofMinutes(1));
     assertThat(database.replicas()).isEqualTo(2);
   }
 
   @Test
   void aRestartOfTheOperatorChangesNothing() {
     report("data-db-1", INACCESSIBLE);
-    clock.advance(Duration.ofMinutes(9));
-    scheduler.shutdown();
-    startScaler();
-    clock.advance(Duration.ofMinutes(1));
+    scaler.runFor(Duration.ofMinutes(9));
+    restartScaler(RunningScaler.TRUSTING);
+    scaler.runFor(Duration.ofMinutes(1));
     assertThat(database.replicas()).isZero();
   }
 
   @Test
   void aDatabaseThatSomebodyElseStoppedIsLeftAlone() {
     database.scale(0);
-    clock.advance(Duration.ofMinutes(1));
+    scaler.runFor(Duration.ofMinutes(1));
     assertThat(database.replicas()).isZero();
   }
 
@@ -147,13 +140,14 @@ class ScalerTest {
     "2, data-db-0, 0, NotScalingUp"
   })
   void aStopInFormat3IsContinued(int generation, String unbound, int replicas, String event) {
+    database.recreateClaimsUnbound();
     database.patch(
         """
         {'spec': {'replicas': 0}, 'metadata': {'annotations': {'scaler.example.com/replicas': '2',
           'scaler.example.com/generation': '%s', 'scaler.example.com/unbound-claims': '%s'}}}
         """
             .formatted(generation, unbound));
-    clock.advance(Duration.ofMinutes(1));
+    scaler.runFor(Duration.ofMinutes(1));
     assertReplicasAndEvents(replicas, event);
   }
 
@@ -300,11 +294,8 @@ class ScalerTest {
 
   @Test
   void itNeverRestartsOnAPvcThatNoLongerHasItsVolume() {
-    markBound("data-db-0");
     makeInaccessibleForElevenMinutes("data-db-1");
-    database.claim("data-db-0").delete();
-    database.claim("data-db-1").delete();
-    database.createClaims(); // These are unbound.
+    database.recreateClaimsUnbound();
     makeHealthyForOneMinute("data-db-1");
     assertReplicasAndEvents(0, "ScaledDown", "NotScalingUp");
   }
@@ -334,7 +325,7 @@ class ScalerTest {
   void aUserWhoStartsAndStopsTheSetWins(int minutesBetween) {
     makeInaccessibleForElevenMinutes("data-db-1");
     database.scale(1);
-    clock.advance(Duration.ofMinutes(minutesBetween));
+    scaler.runFor(Duration.ofMinutes(minutesBetween));
     database.scale(0);
     makeHealthyForOneMinute("data-db-1");
     assertThat(database.replicas()).isZero();
@@ -360,7 +351,6 @@ class ScalerTest {
   void aSetWithOnlyTheReplicasAnnotationIsRestarted() {
     database.patch(
         "{'metadata': {'annotations': {'scaler.example.com/replicas': '1'}}, 'spec': {'replicas': 0}}");
-    markBound("data-db-0");
     makeHealthyForOneMinute("data-db-1");
     assertReplicasAndEvents(1, "ScaledUp");
   }
@@ -375,10 +365,10 @@ class ScalerTest {
     assertReplicasAndEvents(0, "NotScalingUp");
   }
 
-  @Test
-  void aDryRunOnlyEmitsEvents() {
-    scheduler.shutdown();
-    loops.add(Scaler.start(client, clock, clock.scheduler(), /* isDryRun= */ true));
+  @ParameterizedTest
+  @ValueSource(strings = {"--dry-run", "--trust-without-heartbeat=" + Database.DRIVER})
+  void aDryRunOnlyEmitsEvents(String flag) {
+    restartScaler(flag);
     makeInaccessibleForElevenMinutes("data-db-1");
     assertReplicasAndEvents(2, "DryRun");
   }
@@ -392,16 +382,8 @@ class ScalerTest {
   void aDeletionStopsADatabaseOnlyIfTheDriverReportsIt(String message, int replicas, String event) {
     var notFound = new VolumeHealthCondition(INACCESSIBLE, "VolumeNotFound", message);
     database.store("data-db-1", clock.instant(), List.of(notFound));
-    clock.advance(Duration.ofMinutes(11));
+    scaler.runFor(Duration.ofMinutes(11));
     assertReplicasAndEvents(replicas, event);
-  }
-
-  @Test
-  void onlyActEndsTheDryRun() {
-    assertThat(Scaler.isDryRun(List.of())).isTrue();
-    assertThat(Scaler.isDryRun(List.of("--dry-run"))).isTrue();
-    assertThat(Scaler.isDryRun(List.of("--act", "--dry-run"))).isTrue();
-    assertThat(Scaler.isDryRun(List.of("--act"))).isFalse();
   }
 
   @ParameterizedTest
@@ -413,9 +395,9 @@ class ScalerTest {
 
     // Starting it during the failure is not recorded as an override either.
     database.scale(0);
-    clock.advance(Duration.ofMinutes(1));
+    scaler.runFor(Duration.ofMinutes(1));
     database.scale(2);
-    clock.advance(Duration.ofMinutes(1));
+    scaler.runFor(Duration.ofMinutes(1));
     assertReplicasAndEvents(2);
   }
 
@@ -455,21 +437,15 @@ class ScalerTest {
 
   private void makeInaccessibleForElevenMinutes(String claim) {
     report(claim, INACCESSIBLE);
-    clock.advance(Duration.ofMinutes(11));
+    scaler.runFor(Duration.ofMinutes(11));
   }
 
   private void makeHealthyForOneMinute(String claim) {
     reportHealthy(claim);
-    clock.advance(Duration.ofMinutes(1));
+    scaler.runFor(Duration.ofMinutes(1));
   }
 
-  private void markBound(String name) {
-    database
-        .claim(name)
-        .editStatus(claim -> claim.edit().editStatus().withPhase("Bound").endStatus().build());
-  }
-
-  /** Creates a PVC that a finalizer keeps. */
+  /** Creates a Bound PVC that a finalizer keeps. */
   private void createClaim(String name) {
     client
         .resource(
@@ -482,8 +458,12 @@ class ScalerTest {
                 .withName(name)
                 .withFinalizers("example.com/in-use")
                 .endMetadata()
+                .editSpec()
+                .withVolumeName(null)
+                .endSpec()
                 .build())
         .create();
+    database.bind(name);
   }
 
   private void addSharedClaimToPodTemplate(String claim) {

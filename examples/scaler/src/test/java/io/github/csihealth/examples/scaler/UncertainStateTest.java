@@ -37,18 +37,18 @@ class UncertainStateTest {
 
   @Test
   void unknownHealthIsNoRecovery() {
-    Future<?> loop = Scaler.start(client, clock, clock.scheduler());
-    clock.advance(Duration.ofMinutes(1));
-    report(UNKNOWN);
-    clock.advance(Duration.ofMinutes(1));
+    try (var scaler = new RunningScaler(client, clock, RunningScaler.TRUSTING)) {
+      scaler.runFor(Duration.ofMinutes(1));
+      report(UNKNOWN);
+      scaler.runFor(Duration.ofMinutes(1));
+    }
 
     assertThat(database.replicas()).isZero();
     assertThat(database.events()).containsExactly("ScaledDown");
-    assertThat(loop).isNotDone();
   }
 
   @Test
-  void aChangeDuringAPollIsNotOverwritten() {
+  void aChangeDuringAPollIsNotOverwritten() throws Exception {
     // The scaler reads its clock between listing the StatefulSets and updating them.
     InstantSource changingClock =
         () -> {
@@ -56,13 +56,16 @@ class UncertainStateTest {
               "{'spec': {'persistentVolumeClaimRetentionPolicy': {'whenScaled': 'Delete'}}}");
           return clock.instant();
         };
-    Future<?> loop = Scaler.start(client, changingClock, clock.scheduler());
-    clock.advance(Duration.ofMinutes(1));
+    Flags flags = Flags.parse(RunningScaler.TRUSTING);
+    try (var watcher = flags.watcher(client).clock(clock).start()) {
+      Future<?> loop = Scaler.start(client, watcher, flags, changingClock, clock.scheduler());
+      clock.advance(Duration.ofMinutes(1));
+      assertThat(loop).isNotDone();
+    }
 
     assertThat(server.requestCount("update", "statefulsets", "")).isOne();
     assertThat(database.replicas()).isEqualTo(2);
     assertThat(database.events()).containsExactly("NotScalingDown");
-    assertThat(loop).isNotDone();
   }
 
   private void report(VolumeHealthStatusType status) {

@@ -3,6 +3,7 @@ package io.github.csihealth.examples.scaler;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -10,7 +11,9 @@ import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.http.BasicBuilder;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.Interceptor;
+import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.testkit.ManualClock;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.io.IOException;
@@ -19,12 +22,11 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Scaling down would release a Terminating PVC that only a pod names, not the template. These tests
@@ -37,41 +39,19 @@ class UnlistedPodsTest {
   @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start(clock);
   @AutoClose private final KubernetesClient client = TestServer.client(server.kubeconfig());
 
-  @ParameterizedTest
-  @ValueSource(strings = {"bank", "shop"})
-  void aMissingPermissionAffectsOnlyItsNamespace(String forbidden) {
-    List<Database> databases = List.of(createFailedDatabase("bank"), createFailedDatabase("shop"));
-    forbidPodsIn(forbidden);
-    runScalerForElevenMinutes(client);
-    assertThat(databases)
-        .filteredOn(database -> !database.namespace().equals(forbidden))
-        .singleElement()
-        .satisfies(database -> assertThat(database.events()).containsExactly("NotScalingDown"));
+  @Test
+  void aPermissionThatIsMissingAtTheStartIsAnError() {
+    server.failNext(1, ApiRequest.matching("list", "pods", ""), Fault.status(403, "Forbidden"));
+    assertThatThrownBy(() -> Flags.parse(RunningScaler.TRUSTING).watcher(client).start())
+        .isInstanceOf(ApiException.class);
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    // state, observedGeneration (of 1), updateRevision, updatedReplicas (of 2), expected Event
-    "settled,      1, db-1, 2, ScaledDown",
-    "rolling out,  1, db-2, 2, NotScalingDown",
-    "rolling back, 1, db-1, 1, NotScalingDown",
-    "just edited,  0, db-1, 2, NotScalingDown"
-  })
-  void withoutThePermissionTheStatusDecides(
-      String state, int observedGeneration, String updateRevision, int updated, String event) {
+  @Test
+  void aPermissionThatIsRevokedLaterStopsNoSet() {
     Database database = createFailedDatabase("shop");
-    server.patchStatus(
-        "statefulsets",
-        "shop",
-        "db",
-        """
-        {"status": {"observedGeneration": %s, "replicas": 2, "updatedReplicas": %s,
-          "currentRevision": "db-1", "updateRevision": "%s"}}
-        """
-            .formatted(observedGeneration, updated, updateRevision));
     forbidPodsIn("shop");
     runScalerForElevenMinutes(client);
-    assertThat(database.events()).as(state).containsExactly(event);
+    assertThat(database.replicas()).isEqualTo(2);
   }
 
   @ParameterizedTest
@@ -154,8 +134,8 @@ class UnlistedPodsTest {
   }
 
   private void runScalerForElevenMinutes(KubernetesClient scalerClient) {
-    var loop = Scaler.start(scalerClient, clock, clock.scheduler());
-    clock.advance(Duration.ofMinutes(11));
-    assertThat(loop).as("the scaler has not crashed").isNotDone();
+    try (var scaler = new RunningScaler(client, scalerClient, clock, RunningScaler.TRUSTING)) {
+      scaler.runFor(Duration.ofMinutes(11));
+    }
   }
 }
