@@ -36,6 +36,9 @@ rules:
     resources: [persistentvolumeclaims, pods]
     verbs: [get, create]
   - apiGroups: [""]
+    resources: [services]
+    verbs: [get, create, update]
+  - apiGroups: [""]
     resources: [events]
     verbs: [create]
 ---

@@ -18,8 +18,9 @@ public class Database extends CustomResource<Database.Spec, Database.Status> imp
    *
    * @param replaceAfterSeconds how long the volume may be inaccessible before it is replaced; null
    *     for five minutes
+   * @param standby another Database of the namespace, to which clients fail over; null for none
    */
-  public record Spec(@Required String image, Long replaceAfterSeconds) {}
+  public record Spec(@Required String image, Long replaceAfterSeconds, String standby) {}
 
   public record Status(List<Condition> conditions) {}
 

@@ -1,6 +1,7 @@
 package example;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.github.csihealth.reconcile.Decision;
@@ -18,10 +19,11 @@ import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Runs each database in one pod, and gives it a new volume when its disk has failed. */
+/** Runs each database in one pod. When its disk has failed, it fails over and gets a new volume. */
 @GradualRetry(maxAttempts = -1, maxInterval = 30_000) // Retry forever. The default is five retries.
 public class DatabaseReconciler implements Reconciler<Database> {
   private static final System.Logger LOG = System.getLogger(DatabaseReconciler.class.getName());
@@ -98,23 +100,9 @@ public class DatabaseReconciler implements Reconciler<Database> {
 
   @Override
   public UpdateControl<Database> reconcile(Database database, Context<Database> context) {
-    ReplacementStep step = health.replaceFailedVolume(database);
-    report(database, step);
-    try {
-      // These calls also complete a replacement: the replacer removes the old PVC and pod, and then
-      // waits for this operator to create them again.
-      createIfMissing(Manifests.claim(database));
-      createIfMissing(Manifests.pod(database));
-    } catch (KubernetesClientException e) {
-      // A quota or a webhook may reject the PVC or the pod. The next reconciliation tries again.
-      boolean isReplacing = !step.volumeName().isEmpty(); // A replacement names its old volume.
-      warn(
-          database,
-          isReplacing ? "ReplacementBlocked" : "FailedCreate",
-          e.getStatus() == null ? e.getMessage() : e.getStatus().getMessage());
-    }
-
-    Duration next = Collections.min(List.of(step.checkAgain().orElse(resync), resync));
+    // The failover comes first, because a replacement removes the pod whose storage has failed.
+    Duration delay = failOver(database).orElseGet(() -> replaceVolumeAndRun(database));
+    Duration next = Collections.min(List.of(delay, resync));
     var status = new Database.Status(health.conditions(database));
     if (status.equals(database.getStatus())) {
       return UpdateControl.<Database>noUpdate().rescheduleAfter(next);
@@ -124,6 +112,68 @@ public class DatabaseReconciler implements Reconciler<Database> {
     patch.getMetadata().setName(database.getMetadata().getName());
     patch.setStatus(status);
     return UpdateControl.patchStatus(patch).rescheduleAfter(next);
+  }
+
+  /**
+   * Points the Service at the standby if the database's storage stays unusable. Returns a delay if
+   * that is still to come, so that the replacement must wait.
+   */
+  private Optional<Duration> failOver(Database database) {
+    String standby = database.getSpec().standby();
+    if (standby == null) {
+      return Optional.empty();
+    }
+    Decision decision = health.mayFailOver(database);
+    if (decision.finding().isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      Service service = client.resource(Manifests.service(database)).get();
+      Map<String, String> ownPod = Map.of(Manifests.LABEL, database.getMetadata().getName());
+      if (service == null || !ownPod.equals(service.getSpec().getSelector())) {
+        return Optional.empty(); // The Service moves only once.
+      }
+      if (!health.hasHealthyStandby(database)) {
+        warn(database, "FailoverBlocked", "The storage of " + standby + " is not known to be healthy");
+        return Optional.empty();
+      }
+      if (decision.isSafe()) {
+        service.getSpec().setSelector(Map.of(Manifests.LABEL, standby));
+        client.resource(service).update();
+        warn(database, "FailedOver", "Clients use " + standby + ": " + decision.finding().get());
+        return Optional.empty();
+      }
+      if (decision.needsAttention()) {
+        warn(database, "FailoverBlocked", decision.message());
+      }
+    } catch (KubernetesClientException e) {
+      warn(database, "FailoverBlocked", messageOf(e));
+    }
+    return Optional.of(decision.checkAgain().orElse(resync));
+  }
+
+  /** Takes the next step of a replacement, creates what is missing, and returns the next delay. */
+  private Duration replaceVolumeAndRun(Database database) {
+    ReplacementStep step = health.replaceFailedVolume(database);
+    report(database, step);
+    try {
+      // These calls also complete a replacement: the replacer removes the old PVC and pod, and then
+      // waits for this operator to create them again.
+      createIfMissing(Manifests.claim(database));
+      createIfMissing(Manifests.pod(database));
+      if (database.getSpec().standby() != null) {
+        createIfMissing(Manifests.service(database));
+      }
+    } catch (KubernetesClientException e) {
+      // A quota or a webhook may reject an object. The next reconciliation tries again.
+      boolean isReplacing = !step.volumeName().isEmpty(); // A replacement names its old volume.
+      warn(database, isReplacing ? "ReplacementBlocked" : "FailedCreate", messageOf(e));
+    }
+    return step.checkAgain().orElse(resync);
+  }
+
+  private static String messageOf(KubernetesClientException e) {
+    return e.getStatus() == null ? e.getMessage() : e.getStatus().getMessage();
   }
 
   private void createIfMissing(HasMetadata object) {

@@ -9,11 +9,13 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 
-/** Builds the Kubernetes objects of a database. The pod has the same name as the database. */
+/** Builds the Kubernetes objects of a database. The pod and the Service have its name. */
 final class Manifests {
   static final String LABEL = "example.com/database";
 
@@ -53,6 +55,20 @@ final class Manifests {
             .build();
     pod.addOwnerReference(database).setController(true);
     return pod;
+  }
+
+  /** Builds the Service through which clients reach the database, until it fails over. */
+  static Service service(Database database) {
+    var service =
+        new ServiceBuilder()
+            .withMetadata(metadata(database, database.getMetadata().getName()))
+            .withNewSpec()
+            .addToSelector(LABEL, database.getMetadata().getName())
+            .addNewPort().withPort(5432).endPort()
+            .endSpec()
+            .build();
+    service.addOwnerReference(database).setController(true);
+    return service;
   }
 
   /** Builds an Event whose name depends on the message, so a repeated message is stored once. */

@@ -3,6 +3,7 @@ package example;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 
 import io.fabric8.kubernetes.api.model.Condition;
+import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.runtime.Fabric8;
@@ -44,16 +45,31 @@ class StorageHealth {
         database.getStatus().conditions(), "StorageHealthy", metadata.getGeneration(), health);
   }
 
+  /** Decides whether the storage of the database's pod has been unusable for long enough. */
+  Decision mayFailOver(Database database) {
+    var metadata = database.getMetadata();
+    return watcher.mayActOnPod(metadata.getNamespace(), metadata.getName(), minAge(database));
+  }
+
+  /** Whether the standby's storage is known to be healthy. No report is not enough. */
+  boolean hasHealthyStandby(Database database) {
+    var pods = watcher.ofPods(database.getMetadata().getNamespace(), Manifests.LABEL).pods();
+    var standby = pods.get(database.getSpec().standby());
+    return standby != null && standby.isReportedHealthy();
+  }
+
   /** Takes the next step to replace the volume if it has failed. The old volume is retained. */
   ReplacementStep replaceFailedVolume(Database database) {
-    long seconds =
-        Objects.requireNonNullElse(
-            database.getSpec().replaceAfterSeconds(), DEFAULT_REPLACE_AFTER_SECONDS);
     var policy =
-        ReplacementPolicy.after(Duration.ofSeconds(seconds), Set.of(INACCESSIBLE))
+        ReplacementPolicy.after(minAge(database), Set.of(INACCESSIBLE))
             .withReplicaOwners("Database"::equals)
             .allowingOnlyCopy(); // The database restores its backup on the new volume.
     var claim = Manifests.claim(database).getMetadata();
     return replacer.reconcile(claim.getNamespace(), claim.getName(), policy);
+  }
+
+  private static Duration minAge(Database database) {
+    Long seconds = database.getSpec().replaceAfterSeconds();
+    return Duration.ofSeconds(Objects.requireNonNullElse(seconds, DEFAULT_REPLACE_AFTER_SECONDS));
   }
 }

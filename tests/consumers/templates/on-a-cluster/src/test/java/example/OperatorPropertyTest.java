@@ -94,7 +94,8 @@ class OperatorPropertyTest {
     database.getMetadata().setName(name);
     database.getMetadata().setUid("uid-of-" + name);
     database.getMetadata().setGeneration(1L);
-    database.setSpec(new Database.Spec(/* image= */ "db", /* replaceAfterSeconds= */ null));
+    database.setSpec(
+        new Database.Spec(/* image= */ "db", /* replaceAfterSeconds= */ null, /* standby= */ null));
     return database;
   }
 }
