@@ -34,8 +34,8 @@ class LongestDurationTest {
         .isGreaterThan(ChronoUnit.MILLENNIA.getDuration().toMillis());
   }
 
-  private static ActionGuardFixture guardWithThreeFailures() {
-    var guard = new ActionGuardFixture(FOREVER);
+  private static ObservedFailuresFixture guardWithThreeFailures() {
+    var guard = new ObservedFailuresFixture(FOREVER);
     for (Claim claim : List.of(FAILED, failedSince("a2", 0), failedSince("a3", 0))) {
       guard.observe(claim, at(1));
       guard.observe(Pvcs.volumeOf(claim));
@@ -45,7 +45,7 @@ class LongestDurationTest {
 
   @Test
   void aGuardSettlesForever() {
-    ActionGuardFixture guard = guardWithThreeFailures();
+    ObservedFailuresFixture guard = guardWithThreeFailures();
     // A recovery and a deletion each start the settle time.
     guard.observe(Pvcs.healthy("a2"), at(2));
     guard.forget(failedSince("a3", 0), at(2));
@@ -56,9 +56,10 @@ class LongestDurationTest {
 
   @Test
   void anAgeIsNeverReached() {
+    var shop = new Shop().withDatabase(Shop.STATEFUL_SET, /* replicas= */ 2, "data");
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     assertWaitsOverAMillennium(
-        guardWithThreeFailures().checkAge(FAILED, Set.of(INACCESSIBLE), FOREVER, at(60)),
-        Reason.TOO_EARLY);
+        shop.view().checkClaim("shop", DATA, FOREVER, shop.now()), Reason.TOO_EARLY);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile.acting;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.reconcile.ReplacementPolicy;
@@ -13,6 +14,12 @@ class ReplacementPolicyTest {
   void aNegativeAgeIsRejected() {
     assertThatThrownBy(() -> ReplacementPolicy.after(Duration.ofSeconds(-1), Set.of(INACCESSIBLE)))
         .hasMessageContaining("minAge");
+  }
+
+  @Test
+  void unknownHealthIsRejectedBecauseItProvesNothing() {
+    assertThatThrownBy(() -> ReplacementPolicy.after(Duration.ZERO, Set.of(UNKNOWN)))
+        .hasMessageContaining("UNKNOWN");
   }
 
   @Test

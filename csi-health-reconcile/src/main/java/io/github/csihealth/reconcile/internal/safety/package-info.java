@@ -2,8 +2,8 @@
  * Evidence for acting on health: ages, outages, workloads and budgets. Not API; may change in any
  * release.
  *
- * <p>Tests: {@code ActionGuardTest}, {@code ConditionAgesTest}, {@code
- * ReplacementDecisionEvidenceTest}, {@code ReplacementDecisionOutageTest} and {@code
+ * <p>Tests: {@code ObservedFailuresTest}, {@code ActionDeciderTest}, {@code ConditionAgesTest},
+ * {@code ReplacementDecisionEvidenceTest}, {@code ReplacementDecisionOutageTest} and {@code
  * ReplacementDecisionWorkloadTest}.
  */
 @org.jspecify.annotations.NullMarked

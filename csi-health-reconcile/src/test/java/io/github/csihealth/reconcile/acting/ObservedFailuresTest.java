@@ -41,8 +41,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The rules on the age of a failure and on outages. Here, <em>the guard</em> is an {@link
- * ActionGuardFixture}, which applies both. Times are minutes. A failure is safe to act on after 5
- * minutes. The first letter of a PVC's UID is its driver.
+ * ObservedFailuresFixture}, which applies both. Times are minutes. A failure is safe to act on
+ * after 5 minutes. The first letter of a PVC's UID is its driver.
  *
  * <p>The guard counts the failed volumes of one driver. There is an <em>outage</em> if:
  *
@@ -60,7 +60,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * watch event of a PVC counts as listed if it comes in the guard's first minute, or if the failure
  * is over a minute old.
  */
-class ActionGuardTest {
+class ObservedFailuresTest {
   private static final int OVER_A_DAY = 2000;
   private static final int FAR_FUTURE = 9999;
   private static final int SETTLE_TIME = 10;
@@ -71,7 +71,7 @@ class ActionGuardTest {
   /** Room for the few strings of a guard that are not the UIDs of deleted PVCs. */
   private static final int OTHER_STRINGS = 10;
 
-  private final ActionGuardFixture guard = new ActionGuardFixture();
+  private final ObservedFailuresFixture guard = new ObservedFailuresFixture();
 
   /** Delivers the PV and the PVC as watch events, and returns the PVC. */
   private Claim watchAt(int minute, Claim claim) {
@@ -856,16 +856,5 @@ class ActionGuardTest {
   void aNegativeSettleTimeIsRejected() {
     assertThatThrownBy(() -> new ClusterView(Set.of(), Duration.ofSeconds(-1)))
         .hasMessageContaining("settleTime");
-  }
-
-  @Test
-  void criteriaThatProveNothingAreRejected() {
-    var unknown = Set.of(VolumeHealthStatusType.UNKNOWN);
-    var negative = Duration.ofSeconds(-1);
-    Claim claim = failedSince("a0", 0);
-    assertThatThrownBy(() -> guard.checkAge(claim, unknown, Duration.ZERO, at(0)))
-        .hasMessageContaining("UNKNOWN");
-    assertThatThrownBy(() -> guard.checkAge(claim, Set.of(INACCESSIBLE), negative, at(0)))
-        .hasMessageContaining("minAge");
   }
 }

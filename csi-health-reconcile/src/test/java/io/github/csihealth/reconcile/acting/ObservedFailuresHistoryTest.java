@@ -34,7 +34,7 @@ import net.jqwik.api.constraints.Size;
  * outages call safe. They see only stored health, while the test knows which disks are really dead.
  */
 @Tag("exhaustive")
-class ActionGuardHistoryTest {
+class ObservedFailuresHistoryTest {
 
   enum Episode {
     OUTAGE,
@@ -62,7 +62,7 @@ class ActionGuardHistoryTest {
     private final Map<String, Claim> claims = new TreeMap<>();
     private final Map<String, Claim> cache = new TreeMap<>();
     private final Set<String> dead = new HashSet<>();
-    private ActionGuardFixture guard = new ActionGuardFixture();
+    private ObservedFailuresFixture guard = new ObservedFailuresFixture();
     private final Set<String> undelivered = new HashSet<>();
 
     /** In minutes, like all times here. */
@@ -153,7 +153,7 @@ class ActionGuardHistoryTest {
         if (isWatching() && random.nextInt(25) == 0) {
           watchResumesAt = now + 1 + random.nextInt(60);
           if (random.nextBoolean()) { // A restart; otherwise only the watch breaks.
-            guard = new ActionGuardFixture();
+            guard = new ObservedFailuresFixture();
             undelivered.addAll(claims.keySet());
           }
         }

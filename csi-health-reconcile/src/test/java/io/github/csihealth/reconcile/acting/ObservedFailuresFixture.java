@@ -3,7 +3,6 @@ package io.github.csihealth.reconcile.acting;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthStatusType;
-import io.github.csihealth.reconcile.ActionGuard;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.internal.safety.Delivery;
 import io.github.csihealth.reconcile.internal.safety.FailureDomains;
@@ -17,24 +16,22 @@ import java.util.Set;
 
 /**
  * Runs the first two rules of a replacement without pods or heartbeats: the age of the failure, and
- * then the check for an outage. An {@link ActionGuard} has only the first rule, so the fixture also
- * passes each PVC to the {@link ObservedFailures} that make the second check.
+ * then the check for an outage.
  */
-final class ActionGuardFixture {
+final class ObservedFailuresFixture {
   /** Each volume is a failure domain of its own, and none is known to be stale. */
   private static final OutageRule.Context SEPARATE_VOLUMES =
       new OutageRule.Context(
           new FailureDomains(claim -> Optional.empty(), List.of()), claim -> List.of());
 
-  private final ActionGuard guard = new ActionGuard();
   private final ObservedFailures failures;
 
   /** Uses a settle time of 10 minutes. */
-  ActionGuardFixture() {
+  ObservedFailuresFixture() {
     this(Duration.ofMinutes(10));
   }
 
-  ActionGuardFixture(Duration settleTime) {
+  ObservedFailuresFixture(Duration settleTime) {
     failures = new ObservedFailures(settleTime);
   }
 
@@ -43,17 +40,14 @@ final class ActionGuardFixture {
   }
 
   void observe(Claim claim, Instant now) {
-    guard.observe(claim, now);
     failures.observe(claim, now, Delivery.WATCH);
   }
 
   void observeListed(Claim claim, Instant now) {
-    guard.observeListed(claim, now);
     failures.observe(claim, now, Delivery.LIST);
   }
 
   void forget(Claim claim, Instant now) {
-    guard.forget(claim, now);
     failures.forget(claim, now);
   }
 
@@ -63,7 +57,9 @@ final class ActionGuardFixture {
 
   Decision checkAge(
       Claim claim, Set<VolumeHealthStatusType> statuses, Duration minAge, Instant now) {
-    return guard.checkAge(claim, statuses, minAge, now);
+    return failures
+        .objectionToAge(claim, statuses, minAge, now)
+        .orElse(new Decision(Decision.Reason.SAFE, "", Optional.empty()));
   }
 
   Decision checkAgeAndOutage(
