@@ -1,13 +1,17 @@
 package io.github.csihealth.runtime;
 
+import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Comparators;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.ClusterView;
 import io.github.csihealth.runtime.internal.client.ListWatcher;
 import io.github.csihealth.runtime.internal.client.ObjectId;
 import io.github.csihealth.runtime.internal.client.Responses;
+import io.github.csihealth.runtime.internal.supervision.Durations;
 import io.github.csihealth.runtime.internal.supervision.ProbeResults;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import java.time.Duration;
@@ -15,6 +19,7 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * Runs the watches of a {@link HealthWatcher}, and feeds their objects to its view. One thread
@@ -24,6 +29,11 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ClusterWatches {
   /** How long reopening a watch may take before the view counts as not watched. */
   private static final Duration WATCH_GRACE = Duration.ofSeconds(30);
+
+  /** The first and the longest pause between two comparisons of {@link #awaitCurrent}. */
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(2);
+
+  private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
 
   private static final String WITHOUT_VOLUMES =
       "no volume can be replaced, and a PVC without the annotation volume.kubernetes.io/storage-provisioner is Unknown";
@@ -179,8 +189,40 @@ final class ClusterWatches {
     return requireNonNull(informers.get(watched)).hasDelivered(listed, namespace, name);
   }
 
-  /** Lists what each watch covers, and returns the first watch whose objects the view lacks. */
-  Optional<Scope> findOutdated() throws ApiException, InterruptedException {
+  /**
+   * Lists what each watch covers until the view has the same objects.
+   *
+   * @throws ApiException if a list is rejected, or still fails at the time limit
+   * @throws IllegalStateException if the view still differs at the time limit, or is closed
+   */
+  void awaitCurrent(Duration limit, BooleanSupplier isClosed)
+      throws ApiException, InterruptedException {
+    var waiting = Stopwatch.createStarted(supervisor.ticker());
+    Duration pause = FIRST_PAUSE;
+    while (true) {
+      checkState(!isClosed.getAsBoolean(), "the watcher is closed");
+      boolean hasTimeLeft = Durations.elapsed(waiting).compareTo(limit) < 0;
+      try {
+        Optional<Scope> outdated = findOutdated();
+        if (outdated.isEmpty()) {
+          return;
+        }
+        checkState(
+            hasTimeLeft,
+            "the watch of %s has not caught up. Check that it works, and that they do not change all the time",
+            outdated.get().resource());
+      } catch (ApiException e) {
+        if (!e.isRetryable() || !hasTimeLeft) {
+          throw e;
+        }
+      }
+      Thread.sleep(pause);
+      pause = Comparators.min(pause.multipliedBy(2), LONGEST_PAUSE);
+    }
+  }
+
+  private Optional<Scope> findOutdated() throws ApiException, InterruptedException {
+    informers.values().forEach(ListWatcher::endBatchPause);
     for (Map.Entry<Scope, ListWatcher> watch : informers.entrySet()) {
       ListWatcher listed = list(builderFor(watch.getKey()));
       if (!watch.getValue().hasDelivered(listed)) {

@@ -4,7 +4,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.base.Stopwatch;
 import com.google.common.base.Ticker;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.LabelSelector;
@@ -16,7 +15,6 @@ import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.reconcile.PodOwner;
 import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.runtime.internal.client.ApiCaller;
-import io.github.csihealth.runtime.internal.supervision.Durations;
 import io.github.csihealth.runtime.internal.supervision.ProbeResults;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import java.time.Duration;
@@ -64,8 +62,6 @@ public class HealthWatcher implements AutoCloseable {
 
   /** How long {@link #awaitCaughtUp} waits for the watches, and then for the listeners. */
   private static final Duration CATCH_UP_LIMIT = Duration.ofMinutes(2);
-
-  private static final Duration CATCH_UP_INTERVAL = Duration.ofMillis(50);
 
   private final ClusterView view;
   private final ApiCaller api;
@@ -373,23 +369,11 @@ public class HealthWatcher implements AutoCloseable {
    * listeners for all changes. This is for tests: call it after you change the cluster or advance
    * the clock, and before you assert. It lists all watched resources, perhaps several times.
    *
-   * @throws ApiException if a list fails
+   * @throws ApiException if the API server rejects a list, or a retryable error lasts two minutes
    * @throws IllegalStateException if the watcher is closed, or has not caught up after two minutes
    */
   public void awaitCaughtUp() throws ApiException, InterruptedException {
-    var waiting = Stopwatch.createStarted();
-    while (true) {
-      checkState(!isClosed, "the watcher is closed");
-      Optional<ClusterWatches.Scope> outdated = watches.findOutdated();
-      if (outdated.isEmpty()) {
-        break;
-      }
-      checkState(
-          Durations.elapsed(waiting).compareTo(CATCH_UP_LIMIT) < 0,
-          "the watch of %s has not caught up. Check that it works, and that they do not change all the time",
-          outdated.get().resource());
-      Thread.sleep(CATCH_UP_INTERVAL);
-    }
+    watches.awaitCurrent(CATCH_UP_LIMIT, () -> isClosed);
     checkState(
         !watchesPods || listeners.awaitNotified(CATCH_UP_LIMIT),
         "a listener has not returned. Do not block in a listener, or call awaitCaughtUp from one");

@@ -9,20 +9,25 @@ import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.runtime.testing.ManualTicker;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.FakeCluster;
+import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** No action rests on a cache that the API server no longer agrees with. */
@@ -147,6 +152,49 @@ class MayActOnStaleCacheTest {
         .filteredOn(request -> request.verb().equals("list"))
         .extracting(ApiRequest::resource)
         .containsExactly("pods", "persistentvolumeclaims");
+  }
+
+  @Test
+  void awaitCaughtUpRetriesAFailedListButNotARejectedOne() throws Exception {
+    startWithFaultOn(Place.PODS);
+    server.failNext(2, ApiRequest.matching("list", "pods", ""), Fault.status(500, "InternalError"));
+    watcher.awaitCaughtUp();
+    assertThat(server.unusedFaults()).isEmpty();
+
+    fixture.forbidListing("pods");
+    assertThatThrownBy(watcher::awaitCaughtUp)
+        .isInstanceOf(ApiException.class)
+        .hasMessageContaining("403");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"119, the watcher is closed", "120, the watch of pods has not caught up"})
+  void awaitCaughtUpGivesUpAfterTwoMinutes(int seconds, String error) throws Exception {
+    fixture.addReplica("db-0");
+    var ticker = new ManualTicker();
+    var lists = new AtomicInteger();
+    var isWaiting = new AtomicBoolean();
+    api = new StallingApi(Clients.plain(server.url()), "pods");
+    var counting =
+        new StreamInterceptor(api) {
+          @Override
+          public StreamingResponse stream(String path) throws IOException, InterruptedException {
+            int list =
+                isWaiting.get() && path.contains("/pods?limit") ? lists.incrementAndGet() : 0;
+            if (list == 1) {
+              ticker.advance(Duration.ofSeconds(seconds));
+            } else if (list == 3) {
+              watcher.close();
+            }
+            return super.stream(path);
+          }
+        };
+    watcher = fixture.startWatcher(fixture.builder(counting).probeTicker(ticker));
+    api.setStalled(true);
+    store(Place.PODS, /* hasFault= */ true);
+    isWaiting.set(true);
+
+    assertThatThrownBy(watcher::awaitCaughtUp).hasMessageContaining(error);
   }
 
   @Test
