@@ -104,8 +104,7 @@ class BackgroundScanTest {
     array.advance(Duration.ofSeconds(20));
 
     var request = ListVolumesRequest.newBuilder().setStartingToken("next").build();
-    assertThat(array.driver.controller().listVolumes(request).toByteString().toStringUtf8())
-        .contains("HealthUnknown");
+    assertThat(array.driver.controller().listVolumes(request).toString()).contains("HealthUnknown");
   }
 
   @Test

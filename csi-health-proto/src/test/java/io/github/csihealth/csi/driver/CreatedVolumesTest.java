@@ -269,8 +269,8 @@ class CreatedVolumesTest {
     var list = controller.listVolumes(ListVolumesRequest.getDefaultInstance());
     var get = controller.controllerGetVolume(ControllerGetVolumeRequest.getDefaultInstance());
 
-    assertThat(list.toByteString().toStringUtf8()).contains(DELETED);
-    assertThat(get.toByteString().toStringUtf8()).contains(DELETED);
+    assertThat(list.toString()).contains(DELETED);
+    assertThat(get.toString()).contains(DELETED);
   }
 
   @Test
