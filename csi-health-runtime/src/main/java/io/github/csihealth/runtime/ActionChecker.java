@@ -72,9 +72,10 @@ final class ActionChecker {
     for (Evidence object : evidence) {
       try {
         if (!watches.isCurrent(object.resource(), object.namespace(), object.name())) {
-          String message = "Waiting for the watch of %s to catch up with the API server";
-          return incomplete(safe, message.formatted(object.resource()), WAIT_FOR_WATCH)
-              .withNeedsAttention(false);
+          String message =
+              "Waiting for the watch of %s to catch up with the API server"
+                  .formatted(object.resource());
+          return incomplete(safe, message, WAIT_FOR_WATCH).withNeedsAttention(false);
         }
       } catch (ApiException e) {
         String problem = "cannot list " + object.resource();

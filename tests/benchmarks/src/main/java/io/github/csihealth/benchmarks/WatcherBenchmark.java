@@ -22,12 +22,6 @@ public final class WatcherBenchmark {
   private static final int READING_CALLS = 300;
   private static final int LISTING_CALLS = 5;
 
-  private static final String FAILURE =
-      """
-      {"status": {"healthStatus": {"lastTransitionTime": "%s",
-        "healthConditions": [{"status": "Inaccessible", "reason": "Offline"}]}}}
-      """;
-
   private interface Call {
     void run() throws Exception;
   }
@@ -40,8 +34,13 @@ public final class WatcherBenchmark {
       cluster.addHealthyClaims(pods);
       cluster.addPods(pods, /* nodes= */ Math.ceilDiv(pods, PODS_PER_NODE));
       String failed = BenchmarkCluster.volume(0);
-      String anHourAgo = FAILURE.formatted(Instant.now().minusSeconds(3600));
-      cluster.patch(ProvisionedVolume.CLAIMS + "/" + failed + "/status", "benchmark", anHourAgo);
+      String failure =
+          """
+          {"status": {"healthStatus": {"lastTransitionTime": "%s",
+            "healthConditions": [{"status": "Inaccessible", "reason": "Offline"}]}}}
+          """
+              .formatted(Instant.now().minusSeconds(3600));
+      cluster.patch(ProvisionedVolume.CLAIMS + "/" + failed + "/status", "benchmark", failure);
       try (var watcher =
           HealthWatcher.builder(Fabric8.api(cluster.client))
               .trustWithoutHeartbeat(FakeDriver.DEFAULT_NAME)
