@@ -116,8 +116,8 @@ public class HealthWatcher implements AutoCloseable {
         watches.watchCsiNodes();
       }
       watches.watchPodHealth();
-      listeners.start();
     }
+    listeners.start();
   }
 
   private void refreshView() {
@@ -166,7 +166,7 @@ public class HealthWatcher implements AutoCloseable {
    * or when its storage health changes. The listener runs on the watcher's thread, so it should
    * only schedule work. Exceptions that it throws are logged.
    *
-   * <p>A new listener is first called for each pod whose storage already has a fault.
+   * <p>A new listener is also called for each pod whose storage already has a fault.
    *
    * @throws IllegalStateException if the watcher was built {@link Builder#withoutPods}
    */
@@ -180,7 +180,7 @@ public class HealthWatcher implements AutoCloseable {
    * that you can reconcile the owner. For the pods of a Deployment, the owner is the ReplicaSet.
    * The listener runs on the watcher's thread, so it should only schedule work.
    *
-   * <p>A new listener is first called for the owners of the pods whose storage already has a fault.
+   * <p>A new listener is also called for the owners of the pods whose storage already has a fault.
    *
    * @throws IllegalStateException if the watcher was built {@link Builder#withoutPods}
    */
@@ -191,10 +191,10 @@ public class HealthWatcher implements AutoCloseable {
 
   /**
    * Registers a listener that is called when any watched PVC is added or changed, after the watcher
-   * has updated its cache. The listener runs on the thread of the PVC watch, so it should only
-   * schedule work.
+   * has updated its cache. The listener runs on the watcher's threads, one call at a time, so it
+   * should only schedule work.
    *
-   * <p>Before this method returns, it calls the listener for each PVC that already has a fault.
+   * <p>A new listener is also called for each PVC that already has a fault.
    */
   public void onClaimChange(Consumer<Claim> listener) {
     listeners.addClaimListener(listener);
@@ -375,7 +375,7 @@ public class HealthWatcher implements AutoCloseable {
   public void awaitCaughtUp() throws ApiException, InterruptedException {
     watches.awaitCurrent(CATCH_UP_LIMIT, () -> isClosed);
     checkState(
-        !watchesPods || listeners.awaitNotified(CATCH_UP_LIMIT),
+        listeners.awaitNotified(CATCH_UP_LIMIT),
         "a listener has not returned. Do not block in a listener, or call awaitCaughtUp from one");
   }
 

@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 /**
  * Calls the listeners of a {@link HealthWatcher}. Pod and owner listeners run on this class's
  * listener thread, which also refreshes the view regularly. PVC listeners run on the thread of the
- * PVC watch. A new listener first receives the faults that are already stored. Any thread may add a
- * listener, or call {@link #wake}.
+ * PVC watch. The listener thread also gives each new listener the faults that are already stored.
+ * Any thread may add a listener, or call {@link #wake}.
  */
 final class WatcherListeners {
   /**
@@ -87,15 +87,22 @@ final class WatcherListeners {
   }
 
   void addClaimListener(Consumer<Claim> listener) {
+    claimListeners.add(listener);
+    schedule(task -> reportStoredFaults(listener, task));
+  }
+
+  private void reportStoredFaults(Consumer<Claim> listener, Supervisor.Task task) {
     synchronized (claimListenerLock) {
-      claimListeners.add(listener);
-      view.claimsWithFaults().forEach(claim -> callListeners(List.of(listener), claim));
+      for (Claim claim : view.claimsWithFaults()) {
+        task.reportProgress();
+        callListeners(List.of(listener), claim);
+      }
     }
   }
 
   /**
-   * Waits until the view has been refreshed, and the pod and owner listeners have received its
-   * changes.
+   * Waits until the view has been refreshed, and the listeners have received its changes and the
+   * stored faults.
    *
    * @return false if that has not happened within the time limit
    */

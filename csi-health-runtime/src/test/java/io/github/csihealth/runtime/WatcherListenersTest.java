@@ -86,6 +86,26 @@ class WatcherListenersTest {
   }
 
   @Test
+  void addingAListenerDoesNotWaitForOneThatIsRunning() throws Exception {
+    HealthWatcher watcher = fixture.startWatcher(fixture.builder().withoutPods());
+    var isRunning = new CompletableFuture<Boolean>();
+    var mayReturn = new CompletableFuture<Boolean>();
+    watcher.onClaimChange(_ -> {
+      isRunning.complete(true);
+      mayReturn.join();
+    });
+    fixture.addClaim("shop", "data");
+    isRunning.get();
+    cluster.monitor().report("shop", "data", DEGRADED, "Slow");
+
+    var calls = new CopyOnWriteArrayList<String>();
+    watcher.onClaimChange(claim -> calls.add(claim.name()));
+    mayReturn.complete(true);
+    watcher.awaitCaughtUp();
+    assertThat(calls).containsOnly("data");
+  }
+
+  @Test
   void awaitCaughtUpWaitsForTheListenersAlsoIfOnlyTheTimeHasChanged() throws Exception {
     fixture.addReplica("db-0");
     HealthWatcher watcher = fixture.startMonitorAndWatcher();
