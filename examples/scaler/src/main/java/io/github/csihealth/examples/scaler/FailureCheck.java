@@ -1,25 +1,23 @@
 package io.github.csihealth.examples.scaler;
 
+import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
-import static java.util.stream.Collectors.toSet;
 
 import io.github.csihealth.model.Claim;
-import io.github.csihealth.reconcile.ConditionAges;
+import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.runtime.HealthWatcher;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Decides whether a PVC's failure justifies stopping its StatefulSet.
  *
  * <p>The watcher confirms that the volume has been unusable, which includes {@code DataLoss}. Data
- * loss never ends, so beside it a moment of inaccessibility would be enough. This class therefore
- * also tracks for how long the PVC has been {@code Inaccessible}.
+ * loss never ends, so beside it a moment of inaccessibility would be enough. The conditions of such
+ * a PVC must therefore also have stayed the same for the minimum age.
  */
 final class FailureCheck {
 
@@ -28,27 +26,14 @@ final class FailureCheck {
 
   private final HealthWatcher watcher;
   private final boolean requiresHeartbeat;
-  private final ConditionAges ages = new ConditionAges();
-
-  /** The PVCs of the last poll. */
-  private List<Claim> lastClaims = List.of();
 
   FailureCheck(HealthWatcher watcher, boolean requiresHeartbeat) {
     this.watcher = watcher;
     this.requiresHeartbeat = requiresHeartbeat;
   }
 
-  /** Records the health of all PVCs of a poll. */
-  void observe(List<Claim> listed, Instant now) {
-    Set<String> uids = listed.stream().map(Claim::uid).collect(toSet());
-    lastClaims.stream().filter(claim -> !uids.contains(claim.uid())).forEach(ages::forget);
-    lastClaims = listed;
-    listed.forEach(claim -> ages.observeListed(claim, now));
-  }
-
   Decision decide(Claim claim, Instant now) {
-    Optional<Instant> since = ages.since(claim, INACCESSIBLE);
-    if (since.isEmpty() || now.isBefore(since.get().plus(MIN_AGE))) {
+    if (!claim.health().has(INACCESSIBLE) || isNewBesideDataLoss(claim.health(), now)) {
       return new Decision(Reason.NOT_FAILED, "The PVC has no lasting failure", Optional.empty());
     }
     Decision decision = watcher.mayActOnClaim(claim.namespace(), claim.name(), MIN_AGE);
@@ -61,5 +46,10 @@ final class FailureCheck {
     return decision.withMessage(
         decision.message()
             + ". The scaler's flags are --heartbeat-namespace and --trust-without-heartbeat");
+  }
+
+  private static boolean isNewBesideDataLoss(VolumeHealthStatus health, Instant now) {
+    Instant changed = health.lastTransitionTime();
+    return health.has(DATA_LOSS) && (changed == null || now.isBefore(changed.plus(MIN_AGE)));
   }
 }

@@ -100,6 +100,19 @@ class FailureCheckTest {
     assertReplicasAndEvents(0, "ScaledDown");
   }
 
+  /** Kubernetes' own sidecar stores a new transition time with each message. */
+  @Test
+  void aNewMessageDoesNotRestartTheTenMinutes(InMemoryApiServer server) {
+    monitor.kill();
+    restartWith("--act", "--trust-without-heartbeat=" + FakeCluster.DRIVER);
+    for (int minutes = 0; minutes < 12; minutes += 4) {
+      var offline = new VolumeHealthCondition(INACCESSIBLE, "Offline", minutes + " minutes");
+      server.setHealth("shop", "data-db-1", clock.instant(), offline);
+      runForMinutes(4);
+    }
+    assertReplicasAndEvents(0, "ScaledDown");
+  }
+
   @Test
   void dataLossDoesNotShortenTheTenMinutes() {
     reportForMinutes(11, CORRUPT);
