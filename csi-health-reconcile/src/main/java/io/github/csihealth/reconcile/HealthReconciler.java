@@ -21,6 +21,7 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeMode;
+import io.github.csihealth.reconcile.internal.claims.RestoredHealth;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -73,7 +74,9 @@ public final class HealthReconciler {
    *
    * <p>Health in an annotation is never copied to the status, because tenants can write
    * annotations. A recovery removes the {@link io.github.csihealth.model.HealthAnnotation}, and an
-   * unknown report gives no patch that would hide a worse fault in an annotation.
+   * unknown report gives no patch that would hide a worse fault in an annotation. If the report
+   * confirms a fault that {@linkplain Claim#mayHaveCopiedHealth came with a restore} of the PVC,
+   * the patch renews its time, so that readers trust it.
    *
    * <p>A cluster without the {@code CSIVolumeHealth} feature gate accepts the patch, but drops the
    * health. This method then returns a patch again for the PVC in the response. {@link
@@ -94,6 +97,9 @@ public final class HealthReconciler {
         claim.problems());
     VolumeHealthStatus stored = claim.healthIn(HealthPlace.STATUS);
     VolumeHealthStatus next = reconcile(stored, report, now, version);
+    if (!report.isUnknown()) { // An unknown report confirms no stored condition.
+      next = RestoredHealth.withTimeAfterCreation(claim, next, now);
+    }
     boolean clearsAnnotation =
         report.isHealthy() && !claim.healthIn(HealthPlace.ANNOTATION).isHealthy();
     if (next.equals(stored) && !clearsAnnotation) {

@@ -146,4 +146,21 @@ class PatchForTest {
         .isThrownBy(() -> HealthReconciler.patchFor(error, HEALTHY, NOW, V1_37))
         .withMessageContaining("pass it as the API server sent it");
   }
+
+  @Test
+  void aRestoredFaultGetsANewTimeOnlyIfTheReportConfirmsIt() throws IOException {
+    pvc.withObject("/metadata").put("creationTimestamp", NOW.minusSeconds(60).toString());
+    pvc.withObject("/metadata/labels").put("velero.io/restore-name", "r");
+    String restored = new VolumeHealthStatus(List.of(OFFLINE), NOW.minusSeconds(3600)).toJson();
+    pvc.withObject("/status").set("healthStatus", mapper.readTree(restored));
+    var version = KubernetesVersion.V1_37;
+
+    assertThat(HealthReconciler.patchFor(claim(), VolumeHealthReport.UNKNOWN, NOW, version))
+        .isEmpty();
+    assertThat(
+            HealthReconciler.patchFor(claim(), VolumeHealthReport.of(OFFLINE), NOW, version)
+                .orElseThrow()
+                .body())
+        .contains("2026-01-01T00:00:00Z");
+  }
 }
