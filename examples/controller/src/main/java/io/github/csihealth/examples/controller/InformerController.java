@@ -18,6 +18,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -32,24 +33,32 @@ final class InformerController {
   /** Runs until the thread is interrupted. */
   static void run(KubernetesClient client, Channel channel, String driver, Duration interval)
       throws InterruptedException {
-    var controller = ClaimHealthController.forDriver(driver);
+    var controller = ClaimHealthController.builder(driver).heartbeat("storage", interval).build();
     var tracker = RecoveryTracker.of();
     var api = Fabric8.api(client);
     var json = client.getKubernetesSerialization();
     try (var pvcs = client.persistentVolumeClaims().inAnyNamespace().inform();
         var pvs = client.persistentVolumes().inform()) {
+      Instant nextPoll = Instant.MIN;
       while (pvcs.isRunning() && pvs.isRunning()) {
         controller.observeAll(
             pvcs.getStore().list().stream().map(json::asJson).map(Claim::parse).toList(),
             pvs.getStore().list().stream().map(json::asJson).map(PersistentVolume::parse).toList());
-        controller.report(poll(tracker, channel, controller.volumes()), Instant.now());
-        Instant nextPoll = Instant.now().plus(interval);
+        Instant start = Instant.now();
+        if (start.isAfter(nextPoll)) {
+          var reports = poll(tracker, channel, controller.volumes());
+          controller.report(reports, Instant.now());
+          controller.confirm(reports::containsKey, start, Instant.now());
+          nextPoll = Instant.now().plus(interval);
+        }
+        // A PVC that has changed is stale until it is observed again.
+        Instant end = Collections.min(List.of(nextPoll, Instant.now().plusSeconds(10)));
         do {
           controller.sendDue(
               r -> api.send(r.method(), r.path(), r.contentType(), r.body()), Instant::now);
-          Instant next = controller.nextWakeUp().filter(nextPoll::isAfter).orElse(nextPoll);
+          Instant next = controller.nextWakeUp().filter(end::isAfter).orElse(end);
           Thread.sleep(Math.max(1, Instant.now().until(next).toMillis()));
-        } while (Instant.now().isBefore(nextPoll));
+        } while (Instant.now().isBefore(end));
       }
     }
     throw new IllegalStateException("an informer has stopped");
