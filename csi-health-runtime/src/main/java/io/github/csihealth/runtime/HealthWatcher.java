@@ -268,13 +268,13 @@ public class HealthWatcher implements AutoCloseable {
    * copy.
    *
    * <p>The storage is unusable if one of these objects reports that, and {@link Decision#finding}
-   * says which does. A fault keeps its age if its reason changes or if it worsens.
+   * says which does. A fault that worsens keeps its age.
    *
    * <ul>
    *   <li><b>A PVC of the pod</b> is {@code Inaccessible} or has {@code DataLoss}. That counts only
    *       once a poll that began after the minimum age has found it again, and the monitor's
-   *       heartbeat has then been renewed. The first call for such a fault therefore always waits.
-   *       For a driver in {@link Builder#trustWithoutHeartbeat}, the age alone suffices.
+   *       heartbeat has then been renewed. A safe decision therefore takes more than one call. For
+   *       a driver in {@link Builder#trustWithoutHeartbeat}, the age alone suffices.
    *   <li><b>The pod</b> has one of those statuses for a volume, or <b>its CSINode</b> has {@code
    *       StorageUnreachable} for the volume's driver. A kubelet has no heartbeat, so such a fault
    *       proves only that the node has found it, and has stored no recovery since. If the kubelet
