@@ -9,10 +9,12 @@ import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +32,13 @@ final class LatestLookups {
   /** The same for other faults. They can end at any time, and operators act on them. */
   private static final Duration MAX_AGE_OF_FAULT = Duration.ofMinutes(1);
 
-  /** A lookup's result. The report is empty if the driver does not know the volume. */
-  private record Lookup(Optional<VolumeHealthReport> report, long startNanos) {
+  /**
+   * A lookup's result.
+   *
+   * @param report empty if the driver does not know the volume
+   * @param isChange whether the previous lookup had another report, or there was none
+   */
+  private record Lookup(Optional<VolumeHealthReport> report, long startNanos, boolean isChange) {
     boolean isNewerThan(long nanos) {
       return startNanos - nanos >= 0;
     }
@@ -60,6 +67,14 @@ final class LatestLookups {
   private final Map<String, Long> failureNanos = new HashMap<>();
 
   /**
+   * The volumes for which a list's lookup has found a change that no list has had yet. A slow
+   * lookup ends after its list, and the next list must report the change, although that may be
+   * minutes later. It is reported only once, because a second report would confirm it.
+   */
+  @GuardedBy("this")
+  private final Set<String> unlistedChanges = new HashSet<>();
+
+  /**
    * Whether the list source has ever returned a healthy volume. If not, it is taken to return only
    * the unhealthy ones, so that an omission is its way to say healthy.
    */
@@ -84,8 +99,8 @@ final class LatestLookups {
     if (report.isPresent() && report.get().state() == HealthState.UNKNOWN) {
       return;
     }
-    var lookup = new Lookup(report, startNanos);
     Lookup last = lookups.get(volumeId);
+    var lookup = new Lookup(report, startNanos, last == null || !last.report().equals(report));
     if (last == null || lookup.isNewerThan(last.startNanos())) {
       lookups.put(volumeId, lookup);
       failureNanos.remove(volumeId);
@@ -94,8 +109,16 @@ final class LatestLookups {
 
   /** Records that a list starts a lookup. Without an earlier result, the volume turns unknown. */
   synchronized void recordStart(String volumeId) {
-    if (!isCurrent(lookups.get(volumeId))) {
+    if (!isCurrent(volumeId)) {
       recordFailure(volumeId);
+    }
+  }
+
+  /** Records that a list's lookup has succeeded, after {@link #record} has got its result. */
+  synchronized void recordSuccess(String volumeId) {
+    Lookup lookup = lookups.get(volumeId);
+    if (lookup != null && lookup.isChange()) {
+      unlistedChanges.add(volumeId);
     }
   }
 
@@ -164,6 +187,7 @@ final class LatestLookups {
         unknown += report.equals(Optional.of(UNKNOWN)) ? 1 : 0;
       }
     }
+    unlistedChanges.clear();
     logUnknown(unknown);
     return reports;
   }
@@ -178,7 +202,7 @@ final class LatestLookups {
     // A scan that has a deleted volume either lags, or shows that the volume was restored.
     boolean isContradicted =
         scan.reports().containsKey(volumeId) && !lookup.isNewerThan(scan.startNanos());
-    if (isCurrent(lookup) && !hasFailed(volumeId) && !isContradicted) {
+    if (isCurrent(volumeId) && !hasFailed(volumeId) && !isContradicted) {
       return lookup.report();
     }
     if (lookup.isFault()) {
@@ -193,9 +217,14 @@ final class LatestLookups {
     return listsHealthyVolumes || hasFailed(volumeId) ? Optional.of(UNKNOWN) : Optional.empty();
   }
 
-  private boolean isCurrent(@Nullable Lookup lookup) {
+  @GuardedBy("this")
+  private boolean isCurrent(String volumeId) {
+    Lookup lookup = lookups.get(volumeId);
     if (lookup == null) {
       return false;
+    }
+    if (unlistedChanges.contains(volumeId)) {
+      return isWithin(maxAge, lookup.startNanos());
     }
     boolean mayEndSoon = lookup.isFault() && !lookup.isDeletion();
     return isWithin(mayEndSoon ? maxAgeOfFault : maxAge, lookup.startNanos());

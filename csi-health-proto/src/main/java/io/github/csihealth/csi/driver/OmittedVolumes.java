@@ -139,7 +139,9 @@ final class OmittedVolumes {
           volumes
               .call(HealthRequest.ofVolumeId(volumeId, secrets))
               .whenComplete((result, error) -> {
-                if (error != null) {
+                if (error == null) {
+                  lookups.recordSuccess(volumeId);
+                } else {
                   fail(volumeId, Causes.statusOf(error).getCode());
                 }
                 startNext();

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -173,6 +174,35 @@ class CreatedVolumesTest {
     assertThat(listWithoutReachingTheSuspects()).containsEntry("deleted", DELETED);
     array.advance(Duration.ofNanos(1));
     assertThat(listWithoutReachingTheSuspects()).containsEntry("deleted", LAST_KNOWN_DELETED);
+  }
+
+  @Test
+  void aNewFaultThatASlowLookupFindsIsListedOnceAndNeverConfirmed() throws Exception {
+    array.create("a");
+    array.disks.put("a", SLOW);
+    array.serve(array.serviceWithRecords());
+
+    assertThat(listBeforeItsLookupEnds()).containsEntry("a", "HealthUnknown");
+    assertThat(listBeforeItsLookupEnds()).containsEntry("a", "Slow");
+    assertThat(listBeforeItsLookupEnds()).containsEntry("a", "Slow LastKnownHealth HealthUnknown");
+  }
+
+  /** Lists five minutes later, with one lookup, which takes six seconds. */
+  private Map<String, String> listBeforeItsLookupEnds() throws Exception {
+    var lookups = new LinkedBlockingQueue<Runnable>();
+    array.runner = Runnable::run;
+    array.inventory =
+        () -> {
+          array.runner = lookups::add;
+          return Map.of();
+        };
+    array.advance(Duration.ofMinutes(5));
+    var list = CompletableFuture.supplyAsync(array::list, task -> new Thread(task).start());
+    Runnable lookup = lookups.take();
+    array.advance(Duration.ofSeconds(6));
+    Map<String, String> entries = list.get();
+    lookup.run();
+    return entries;
   }
 
   /** Lists with a new volume, whose lookup comes first and is throttled. */
