@@ -29,7 +29,7 @@ final class LatestLookups {
   /** For how long lists use a lookup that has found a volume healthy or deleted, or has failed. */
   private static final Duration MAX_AGE = Duration.ofMinutes(15);
 
-  /** The same for other faults. They can end at any time, and operators act on them. */
+  /** The same for faults whose end no scan would show. Operators act on them. */
   private static final Duration MAX_AGE_OF_FAULT = Duration.ofMinutes(1);
 
   /**
@@ -226,7 +226,9 @@ final class LatestLookups {
     if (unlistedChanges.contains(volumeId)) {
       return isWithin(maxAge, lookup.startNanos());
     }
-    boolean mayEndSoon = lookup.isFault() && !lookup.isDeletion();
+    // Only a source that returns healthy volumes would show that a deleted volume is back.
+    boolean isBackedByScans = lookup.isDeletion() && listsHealthyVolumes;
+    boolean mayEndSoon = lookup.isFault() && !isBackedByScans;
     return isWithin(mayEndSoon ? maxAgeOfFault : maxAge, lookup.startNanos());
   }
 

@@ -161,7 +161,8 @@ class CreatedVolumesTest {
     array.create("a", "deleted", "slow");
     array.disks.remove("deleted");
     array.disks.put("slow", SLOW);
-    array.inventory = Map::of;
+    array.create("listed");
+    array.inventory = () -> Map.of("listed", HEALTHY);
     array.serve(array.serviceWithRecords());
     array.list();
 
@@ -174,6 +175,20 @@ class CreatedVolumesTest {
     assertThat(listWithoutReachingTheSuspects()).containsEntry("deleted", DELETED);
     array.advance(Duration.ofNanos(1));
     assertThat(listWithoutReachingTheSuspects()).containsEntry("deleted", LAST_KNOWN_DELETED);
+  }
+
+  @Test
+  void aSourceThatReturnsOnlyFaultsDoesNotConfirmAnEarlierDeletion() {
+    array.create(100);
+    array.disks.clear();
+    array.inventory = Map::of;
+    array.serve(array.serviceWithRecords());
+    assertThat(array.list().values()).hasSize(50).containsOnly(DELETED);
+
+    array.create(100);
+    array.advance(Duration.ofMinutes(5));
+
+    assertThat(array.list().values()).containsOnly("", LAST_KNOWN_DELETED);
   }
 
   @Test
