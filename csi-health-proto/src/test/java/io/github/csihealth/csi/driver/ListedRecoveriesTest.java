@@ -50,6 +50,21 @@ class ListedRecoveriesTest {
   }
 
   @Test
+  void theRecoveriesOfAPoolLeaveTheListTenAtATime() {
+    array.create(25);
+    array.disks.replaceAll((id, report) -> SLOW);
+    array.serve(array.service());
+    array.list();
+    array.create(25);
+    assertThat(array.list()).hasSize(25);
+
+    array.advance(Duration.ofMinutes(15));
+    assertThat(array.list()).hasSize(15);
+    assertThat(array.list()).hasSize(5);
+    assertThat(array.list()).isEmpty();
+  }
+
+  @Test
   void anOmissionOrAFailedCheckIsNoRecovery() {
     listAFault();
     array.disks.put("a", UNKNOWN);
