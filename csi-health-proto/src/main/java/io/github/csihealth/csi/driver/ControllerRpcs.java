@@ -7,6 +7,8 @@ import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Maps;
+import io.github.csihealth.csi.driver.SourcePipelines.VolumeKey;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.time.Duration;
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /** Connects the sources of a controller plugin with each other, and with its health RPCs. */
 final class ControllerRpcs {
   private final ControllerSources sources;
+  private final LastFindings<VolumeKey, VolumeHealthReport> lastFindings =
+      new LastFindings<>(VolumeHealthReport::after);
   private final ListedFindings listed;
   private final LatestLookups lookups;
   private final SourceCalls<Optional<VolumeFindings>> volumes;
@@ -41,11 +45,11 @@ final class ControllerRpcs {
     Listing.Source list = null;
     if (maxAge != null) {
       backgroundScan = connectBackgroundScan(pipelines, maxAge);
-      list = backgroundScan::list;
+      list = forgettingRecoveredFaults(backgroundScan::list);
     } else {
       backgroundScan = null;
       if (sources.list() != null) {
-        list = connectList(pipelines);
+        list = forgettingRecoveredFaults(connectList(pipelines));
       }
     }
     legacySources = LegacySources.of(volumes, list, pipelines.ticker());
@@ -84,10 +88,27 @@ final class ControllerRpcs {
   private CompletableFuture<Optional<VolumeFindings>> getVolume(HealthRequest request) {
     startScans();
     if (backgroundScan != null && backgroundScan.isHealthyOrAdmitLookup(request)) {
+      forgetFaults(request.volumeId());
       return CompletableFuture.completedFuture(
           Optional.of(VolumeFindings.of(request.volumeId(), HEALTHY, HEALTHY)));
     }
     return volumes.call(request);
+  }
+
+  /** No lookup follows a listed recovery, so nothing else would end the repeats of the fault. */
+  private Listing.Source forgettingRecoveredFaults(Listing.Source list) {
+    return request ->
+        list.call(request)
+            .thenApply(listing -> {
+              Maps.filterValues(listing.reports(), VolumeHealthReport::isHealthy)
+                  .keySet()
+                  .forEach(this::forgetFaults);
+              return listing;
+            });
+  }
+
+  private void forgetFaults(String volumeId) {
+    lastFindings.forget(new VolumeKey(volumeId, /* publishPath= */ ""));
   }
 
   private SourceCalls<Optional<VolumeFindings>> connectVolumes(SourcePipelines pipelines) {
@@ -97,6 +118,7 @@ final class ControllerRpcs {
         sources.list() != null && (created != null || sources.maxScanAge() != null);
     return pipelines.forControllerVolumes(
         created == null ? source : created.withDeletions(source),
+        lastFindings,
         (volumeId, report, startNanos) -> {
           listed.recordVolume(volumeId, report);
           if (listsUseLookups) {

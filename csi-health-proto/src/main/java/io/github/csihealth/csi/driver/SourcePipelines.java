@@ -42,7 +42,7 @@ record SourcePipelines(
    * Identifies a volume whose conditions are remembered. On a node, each publish path counts
    * separately.
    */
-  private record VolumeKey(String volumeId, String publishPath) {}
+  record VolumeKey(String volumeId, String publishPath) {}
 
   /** The running lookups that follow a call of the list source. */
   private record Lookups<T>(CompletableFuture<T> result) {}
@@ -64,14 +64,20 @@ record SourcePipelines(
 
   /** Returns the calls of {@link HealthService#volumes}. */
   SourceCalls<Optional<VolumeFindings>> forControllerVolumes(
-      HealthSource<Optional<VolumeHealthReport>> source, VolumeListener onResult) {
-    return forVolumes("volumes", source, onResult);
+      HealthSource<Optional<VolumeHealthReport>> source,
+      LastFindings<VolumeKey, VolumeHealthReport> lastFindings,
+      VolumeListener onResult) {
+    return forVolumes("volumes", source, lastFindings, onResult);
   }
 
   /** Returns the calls of {@link HealthService#nodeVolumes}. */
   SourceCalls<Optional<VolumeFindings>> forNodeVolumes(
       HealthSource<Optional<VolumeHealthReport>> source) {
-    return forVolumes("nodeVolumes", source, /* onResult= */ (volumeId, report, start) -> {});
+    return forVolumes(
+        "nodeVolumes",
+        source,
+        new LastFindings<>(VolumeHealthReport::after),
+        /* onResult= */ (volumeId, report, start) -> {});
   }
 
   /**
@@ -79,9 +85,11 @@ record SourcePipelines(
    * exist.
    */
   private SourceCalls<Optional<VolumeFindings>> forVolumes(
-      String name, HealthSource<Optional<VolumeHealthReport>> source, VolumeListener onResult) {
+      String name,
+      HealthSource<Optional<VolumeHealthReport>> source,
+      LastFindings<VolumeKey, VolumeHealthReport> lastFindings,
+      VolumeListener onResult) {
     var log = new ProblemLog(name);
-    var lastFindings = new LastFindings<VolumeKey, VolumeHealthReport>(VolumeHealthReport::after);
     return connect(
         name,
         source,

@@ -41,6 +41,13 @@ final class ArrayFixture implements AutoCloseable {
   static final VolumeHealthReport SLOW =
       VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "Slow", ""));
 
+  /** One check has found a fault, and another has failed. */
+  static final VolumeHealthReport PARTLY_UNKNOWN =
+      VolumeHealthReport.combine(
+          List.of(
+              VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "Full", "")),
+              VolumeHealthReport.UNKNOWN));
+
   private record Timer(CompletableFuture<?> future, long dueNanos) {}
 
   final Map<String, VolumeHealthReport> disks = new ConcurrentSkipListMap<>();

@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.driver;
 
+import static io.github.csihealth.csi.driver.ArrayFixture.PARTLY_UNKNOWN;
 import static io.github.csihealth.csi.driver.ArrayFixture.SLOW;
 import static io.github.csihealth.csi.driver.DriverServer.emptyController;
 import static io.github.csihealth.csi.driver.DriverServer.emptyNode;
@@ -188,6 +189,19 @@ class BackgroundScanTest {
     array.disks.put("slow", SLOW);
     array.advance(Duration.ofMinutes(1));
     assertThat(array.list()).isEqualTo(Map.of("slow", "Slow"));
+  }
+
+  @Test
+  void aFailedCheckDoesNotReviveAFaultThatTheScanHasCleared() {
+    serveWithSlowVolume();
+    array.get("slow");
+    array.disks.put("slow", HEALTHY);
+    array.advance(Duration.ofMinutes(1));
+    assertThat(array.get("slow")).isEmpty();
+
+    array.disks.put("slow", PARTLY_UNKNOWN);
+    array.advance(Duration.ofMinutes(1));
+    assertThat(array.get("slow")).isEqualTo("Full HealthUnknown");
   }
 
   @Test

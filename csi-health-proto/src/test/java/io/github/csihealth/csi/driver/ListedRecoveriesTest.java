@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.driver;
 
+import static io.github.csihealth.csi.driver.ArrayFixture.PARTLY_UNKNOWN;
 import static io.github.csihealth.csi.driver.ArrayFixture.SLOW;
 import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static io.github.csihealth.model.VolumeHealthReport.UNKNOWN;
@@ -62,6 +63,17 @@ class ListedRecoveriesTest {
     assertThat(array.list()).hasSize(15);
     assertThat(array.list()).hasSize(5);
     assertThat(array.list()).isEmpty();
+  }
+
+  @Test
+  void aFailedCheckDoesNotReviveAFaultWhoseRecoveryWasListed() {
+    listAFault();
+    array.get("a");
+    array.disks.put("a", HEALTHY);
+    array.listNext();
+
+    array.disks.put("a", PARTLY_UNKNOWN);
+    assertThat(array.get("a")).isEqualTo("Full HealthUnknown");
   }
 
   @Test
