@@ -185,7 +185,7 @@ final class BackgroundScan {
     }
     long startNanos = scan.startNanos();
     return new Listing(
-        listed.recordList(lookups.applyTo(scan)), () -> hasPassed(maxAge, startNanos));
+        listed.recordList(lookups.applyTo(scan), startNanos), () -> hasPassed(maxAge, startNanos));
   }
 
   /**

@@ -134,7 +134,7 @@ final class ControllerRpcs {
             sources.created(),
             new OmittedVolumes(volumes, lookups, pipelines.threads()),
             /* lookupTime= */ pipelines.timeout().dividedBy(2),
-            scan -> Listing.of(listed.recordList(lookups.applyTo(scan))));
+            scan -> Listing.of(listed.recordList(lookups.applyTo(scan), scan.startNanos())));
     return calls::apply;
   }
 

@@ -77,6 +77,19 @@ class ListedRecoveriesTest {
   }
 
   @Test
+  void aScanDoesNotClearAFaultThatALookupFindsMeanwhile() {
+    listAFault();
+    array.inventory =
+        () -> {
+          array.ticker.advance(Duration.ofSeconds(1));
+          array.get("a");
+          return Map.of("a", HEALTHY);
+        };
+
+    assertThat(array.list()).isEmpty();
+  }
+
+  @Test
   void anOmissionOrAFailedCheckIsNoRecovery() {
     listAFault();
     array.disks.put("a", UNKNOWN);
