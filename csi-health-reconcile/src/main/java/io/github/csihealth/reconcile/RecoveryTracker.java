@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * var poll = tracker.startPoll(List.of("vol-1", "vol-2")); // All bound volumes.
  * poll.listed("vol-1", report);
  * poll.pageEnded(nextToken); // Repeat both for each page, or call listFailed().
+ * for (String volume : poll.volumesToCall()) { // If the driver has a per-volume call.
+ *   poll.callSucceeded(volume, report); // Or callRejected, or callFailed.
+ * }
  * Map<String, VolumeHealthReport> reports = poll.finish();
  * }</pre>
  *
@@ -46,6 +49,9 @@ public final class RecoveryTracker {
   /** After how many polls without a report an unhealthy volume that is not bound is forgotten. */
   private static final int MAX_POLLS_WITHOUT_REPORT = 100;
 
+  /** After how many failed lists in a row every volume needs a call. */
+  private static final int FAILED_LISTS_BEFORE_CALLS = 2;
+
   /** The result of the last finished poll. */
   private Map<String, VolumeHealthReport> lastReports = ImmutableMap.of();
 
@@ -57,6 +63,8 @@ public final class RecoveryTracker {
 
   /** The volumes that the previous poll's list omitted; empty unless that list was complete. */
   private Set<String> omittedByLastList = ImmutableSet.of();
+
+  private long failedListsInARow;
 
   private @Nullable Poll openPoll;
 
@@ -80,6 +88,9 @@ public final class RecoveryTracker {
   @CheckReturnValue
   public Poll startPoll(Collection<String> boundVolumes) {
     requireNonNull(boundVolumes, "boundVolumes");
+    if (openPoll != null && openPoll.list != ListState.FAILED) { // An abandoned poll.
+      failedListsInARow++;
+    }
     var poll = new Poll(ImmutableSet.copyOf(boundVolumes), omittedByLastList);
     omittedByLastList = ImmutableSet.of(); // Only finish() continues the count.
     openPoll = poll;
@@ -178,6 +189,7 @@ public final class RecoveryTracker {
       continueList();
       if (Strings.isNullOrEmpty(nextToken)) {
         list = ListState.COMPLETE;
+        failedListsInARow = 0;
       }
     }
 
@@ -191,6 +203,7 @@ public final class RecoveryTracker {
     public void listFailed() {
       continueList();
       list = ListState.FAILED;
+      failedListsInARow++;
       omittedByPreviousList = ImmutableSet.of();
       entries.forEach((volume, entry) -> {
         if (!entry.conditions().isEmpty()) {
@@ -203,16 +216,21 @@ public final class RecoveryTracker {
     }
 
     /**
-     * Returns the volumes that were unhealthy or unknown in an earlier poll, and have no entry in a
-     * complete list of this poll. If the driver has a per-volume call, make it for these, so that
-     * they recover without waiting for a second list.
+     * Returns the volumes that need a per-volume call, if the driver has one. Those are the volumes
+     * that were unhealthy or unknown in an earlier poll, and have no entry in a complete list of
+     * this poll. If this poll has no list, or two lists in a row have failed, all bound volumes
+     * follow them, because only a call can then find a new fault.
      *
      * @throws IllegalStateException if the list is neither complete nor failed
      */
     @CheckReturnValue
     public Set<String> volumesToCall() {
       checkListHasEnded();
-      return ImmutableSet.copyOf(unhealthyExcept(entries));
+      Set<String> volumes = unhealthyExcept(entries);
+      if (list == ListState.NOT_STARTED || failedListsInARow >= FAILED_LISTS_BEFORE_CALLS) {
+        volumes.addAll(boundVolumes);
+      }
+      return ImmutableSet.copyOf(volumes);
     }
 
     /**

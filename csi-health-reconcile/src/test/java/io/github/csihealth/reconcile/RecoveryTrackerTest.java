@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import com.google.common.collect.ImmutableMap;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.RecoveryTracker.Poll;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -301,5 +302,38 @@ class RecoveryTrackerTest {
     var immutable = ImmutableMap.copyOf(FAULT);
     assertThat(list(immutable).finish()).isSameAs(immutable);
     assertThat(list(immutable).volumesToCall()).isEqualTo(Set.of());
+  }
+
+  @Test
+  void allBoundVolumesNeedACallFromTheSecondFailedListUntilAListIsComplete() {
+    var tracker = RecoveryTracker.of();
+    var volumes = List.of("v1", "v2");
+    var calls = new ArrayList<Set<String>>();
+    for (boolean fails : List.of(true, true, true, false, true)) {
+      var poll = tracker.startPoll(volumes);
+      if (fails) {
+        poll.listFailed();
+      } else {
+        poll.pageEnded("");
+      }
+      calls.add(poll.volumesToCall());
+      assertThat(poll.finish()).isEmpty();
+    }
+    assertThat(calls)
+        .containsExactly(Set.of(), Set.of("v1", "v2"), Set.of("v1", "v2"), Set.of(), Set.of());
+  }
+
+  @Test
+  void anAbandonedPollCountsAsOneFailedList() {
+    var tracker = RecoveryTracker.of();
+    tracker.startPoll(List.of("v1")).pageEnded("next");
+    var second = tracker.startPoll(List.of("v1"));
+    second.listFailed();
+    assertThat(second.volumesToCall()).containsExactly("v1");
+  }
+
+  @Test
+  void allBoundVolumesNeedACallInAPollWithoutAList() {
+    assertThat(RecoveryTracker.of().startPoll(List.of("v1")).volumesToCall()).containsExactly("v1");
   }
 }

@@ -14,7 +14,6 @@ import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.reconcile.RecoveryTracker;
 import io.github.csihealth.runtime.Fabric8;
 import io.grpc.Channel;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -78,12 +77,9 @@ final class InformerController {
       } while (!request.getStartingToken().isEmpty());
     } catch (StatusRuntimeException e) {
       poll.listFailed();
-      if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) { // The driver has no list.
-        volumes.forEach(volume -> call(poll, channel, volume));
-      } else {
-        LOG.warn("cannot list volume health", e);
-      }
+      LOG.warn("cannot list volume health: {}", e.getStatus());
     }
+    poll.volumesToCall().forEach(volume -> call(poll, channel, volume));
     return poll.finish();
   }
 
@@ -94,8 +90,11 @@ final class InformerController {
       var health = stub.controllerGetVolumeHealth(request).getVolumeHealth();
       poll.callSucceeded(volume, HealthMapping.toReport(health));
     } catch (StatusRuntimeException e) {
-      poll.callFailed(volume);
-      LOG.warn("cannot get the health of {}", volume, e);
+      switch (e.getStatus().getCode()) {
+        case UNIMPLEMENTED, RESOURCE_EXHAUSTED -> poll.callRejected(volume);
+        default -> poll.callFailed(volume);
+      }
+      LOG.warn("cannot get the health of {}: {}", volume, e.getStatus());
     }
   }
 }
