@@ -14,6 +14,7 @@ import io.github.csihealth.model.PodStorageHealth.Finding;
 import io.github.csihealth.model.PodStorageHealth.Source;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.fixtures.Reachable;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.time.Duration;
 import java.util.Set;
@@ -141,6 +142,25 @@ class ActionDeciderTest {
         .isEqualTo(Reason.NO_CLAIM);
     shop.view().setWatched(false);
     assertThat(decide().reason()).isEqualTo(Reason.INCOMPLETE_VIEW);
+  }
+
+  @Test
+  void aPodAndAPvcThatAListReplacesLeaveNoAgeBehind() {
+    String podUid = shop.get(PODS, "db-0").at("/metadata/uid").asText();
+    String claimUid = shop.get(CLAIMS, DATA).at("/metadata/uid").asText();
+    shop.setPodVolumeHealth("db-0", "data", "Inaccessible");
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    shop.remove(VOLUMES, shop.volumeOf(DATA));
+    shop.addClaim("shop", DATA);
+    shop.putPod("db-0", STATEFUL_SET, DATA);
+    shop.view().takeChangedPodsWithOwners();
+    // The view remembers the UIDs of the latest 1,000 deleted PVCs.
+    for (int i = 0; i < 1000; i++) {
+      shop.put(CLAIMS, Shop.json("{'metadata': {'namespace': 'shop', 'name': 'brief'}}"));
+      shop.remove(CLAIMS, "brief");
+    }
+
+    assertThat(Reachable.strings(shop.view())).doesNotContain(podUid, claimUid);
   }
 
   @Test
