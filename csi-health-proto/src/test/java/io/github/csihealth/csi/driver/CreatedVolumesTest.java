@@ -11,6 +11,7 @@ import io.github.csihealth.csi.v1.ControllerGetVolumeRequest;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ListVolumesRequest;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
+import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -143,6 +144,17 @@ class CreatedVolumesTest {
     array.failLookups(Status.RESOURCE_EXHAUSTED, id -> true);
     assertThat(array.list()).hasSize(1);
     assertThat(array.listNext()).hasSize(60);
+  }
+
+  @Test
+  void aSourceMayReturnOnlyThePagesThatItGot() {
+    array.create("a", "b", "lost");
+    array.disks.put("b", ArrayFixture.SLOW);
+    array.inventory = () -> Map.of("a", VolumeHealthReport.HEALTHY, "b", ArrayFixture.SLOW);
+    array.failLookups(Status.UNAVAILABLE, _ -> true);
+    array.serve(array.serviceWithRecords());
+
+    assertThat(array.listNext()).isEqualTo(Map.of("b", "Slow", "lost", "HealthUnknown"));
   }
 
   @Test
