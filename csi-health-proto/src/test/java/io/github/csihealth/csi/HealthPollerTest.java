@@ -81,6 +81,21 @@ class HealthPollerTest {
     }
 
     @Test
+    void aVolumeWithUnknownHealthIsNotConfirmed() {
+      var unknown =
+          VolumeHealth.newBuilder()
+              .setVolumeId("unknown")
+              .addHealthStatuses(
+                  VolumeHealth.VolumeHealthEntry.newBuilder().setReason("HealthUnknown"))
+              .build();
+      driver.scriptPages(lastPage(degraded("listed", "A"), unknown));
+      var volumes = List.of("listed", "unknown");
+
+      assertThat(poller.poll(volumes, NONE_UNHEALTHY)).containsKey("unknown");
+      assertThat(volumes).filteredOn(poller::isConfirmed).containsExactly("listed");
+    }
+
+    @Test
     void onlyVolumesThatTheLastPollCheckedAreConfirmed() {
       driver.scriptGet("unproven", Status.INTERNAL);
       driver.scriptPages(lastPage(degraded("listed", "A")), Status.RESOURCE_EXHAUSTED);

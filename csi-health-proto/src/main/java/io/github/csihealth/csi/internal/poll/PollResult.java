@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.internal.poll;
 
+import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -8,7 +9,7 @@ import java.util.function.Predicate;
  * The output of one poll of a controller plugin.
  *
  * @param reports the reports that are certain, by volume handle
- * @param confirmed tests whether the poll checked a volume successfully
+ * @param confirmed tests whether the poll has a current result for a volume, even an unknown one
  * @param needsListInterval whether the caller should wait for its whole list interval before the
  *     next poll; see {@code HealthPoller.needsListInterval}
  */
@@ -16,6 +17,13 @@ record PollResult(
     Map<String, VolumeHealthReport> reports,
     Predicate<String> confirmed,
     boolean needsListInterval) {
+
+  /** Whether the poll checked the volume. A report that is wholly unknown is a failed check. */
+  boolean isConfirmed(String volume) {
+    VolumeHealthReport report = reports.get(volume);
+    boolean isUnknown = report != null && report.state() == HealthState.UNKNOWN;
+    return !isUnknown && confirmed.test(volume);
+  }
 
   /** Returns the result of a poll that made only per-volume calls. */
   static PollResult ofCalls(Map<String, VolumeHealthReport> reports) {
