@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * var poll = tracker.startPoll(List.of("vol-1", "vol-2")); // All bound volumes.
  * poll.listed("vol-1", report);
  * poll.pageEnded(nextToken); // Repeat both for each page, or call listFailed().
- * for (String volume : poll.volumesToCall()) { // If the driver has a per-volume call.
+ * for (String volume : poll.volumesToCall(List.of("vol-2"))) { // vol-2 has a stored fault.
  *   poll.callSucceeded(volume, report); // Or callRejected, or callFailed.
  * }
  * Map<String, VolumeHealthReport> reports = poll.finish();
@@ -217,16 +217,21 @@ public final class RecoveryTracker {
 
     /**
      * Returns the volumes that need a per-volume call, if the driver has one. Those are the volumes
-     * that were unhealthy or unknown in an earlier poll, and have no entry in a complete list of
-     * this poll. If this poll has no list, or two lists in a row have failed, all bound volumes
-     * follow them, because only a call can then find a new fault.
+     * that have a stored fault, or were unhealthy or unknown in an earlier poll, and have no entry
+     * in a complete list of this poll. If this poll has no list, or two lists in a row have failed,
+     * all bound volumes follow them, because only a call can then find a new fault.
      *
+     * @param storedFaults the handles of the volumes whose PersistentVolumeClaims store a fault,
+     *     such as {@link ClaimHealthController#unhealthyVolumes}. After a restart, the tracker does
+     *     not know them
      * @throws IllegalStateException if the list is neither complete nor failed
      */
     @CheckReturnValue
-    public Set<String> volumesToCall() {
+    public Set<String> volumesToCall(Collection<String> storedFaults) {
+      requireNonNull(storedFaults, "storedFaults");
       checkListHasEnded();
       Set<String> volumes = unhealthyExcept(entries);
+      storedFaults.stream().filter(volume -> !entries.containsKey(volume)).forEach(volumes::add);
       if (list == ListState.NOT_STARTED || failedListsInARow >= FAILED_LISTS_BEFORE_CALLS) {
         volumes.addAll(boundVolumes);
       }

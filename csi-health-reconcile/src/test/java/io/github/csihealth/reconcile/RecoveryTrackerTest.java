@@ -89,7 +89,7 @@ class RecoveryTrackerTest {
     bound = List.of();
     listAFault();
     assertRecoversAfterTwoLists();
-    assertThat(list(Map.of()).volumesToCall()).isEmpty();
+    assertThat(list(Map.of()).volumesToCall(List.of())).isEmpty();
   }
 
   @Test
@@ -146,7 +146,7 @@ class RecoveryTrackerTest {
   void anUnknownEntryIsNoOmission() {
     assertThat(omit()).isEmpty();
     assertThat(list(Map.of("v1", UNRECOGNIZED)).finish()).isEqualTo(Map.of("v1", UNRECOGNIZED));
-    assertThat(list(Map.of()).volumesToCall()).containsExactly("v1");
+    assertThat(list(Map.of()).volumesToCall(List.of())).containsExactly("v1");
     assertRecoversAfterTwoLists();
   }
 
@@ -156,10 +156,11 @@ class RecoveryTrackerTest {
     assertThat(list(Map.of("v1", degraded("A"), "v2", HEALTHY, "v3", degraded("A"))).finish())
         .hasSize(3);
     Poll poll = list(Map.of("v3", degraded("A")));
-    assertThat(poll.volumesToCall()).containsExactly("v1");
+    assertThat(poll.volumesToCall(List.of())).containsExactly("v1");
     poll.callSucceeded("v1", HEALTHY);
     assertThat(poll.finish()).isEqualTo(Map.of("v1", HEALTHY, "v3", degraded("A")));
-    assertThat(failedList(Map.of("v3", degraded("A"))).volumesToCall()).containsExactly("v3");
+    assertThat(failedList(Map.of("v3", degraded("A"))).volumesToCall(List.of()))
+        .containsExactly("v3");
   }
 
   @Test
@@ -198,7 +199,7 @@ class RecoveryTrackerTest {
     listAFault();
     for (int i = 0; i < 300; i++) {
       Poll poll = list(Map.of());
-      poll.volumesToCall().forEach(poll::callFailed);
+      poll.volumesToCall(List.of()).forEach(poll::callFailed);
       assertThat(poll.finish()).isEmpty();
     }
     assertRecoversAfterTwoLists();
@@ -219,7 +220,7 @@ class RecoveryTrackerTest {
   void aVolumeThatIsListedAgainNeedsNoCall() {
     listAFault();
     assertThat(omit()).isEmpty();
-    assertThat(list(FAULT).volumesToCall()).isEmpty();
+    assertThat(list(FAULT).volumesToCall(List.of())).isEmpty();
   }
 
   @Test
@@ -228,11 +229,11 @@ class RecoveryTrackerTest {
     bound = List.of();
     for (int i = 0; i < 100; i++) {
       Poll poll = i % 2 == 0 ? list(Map.of()) : failedList(Map.of("v2", degraded("A")));
-      assertThat(poll.volumesToCall()).contains("v1");
+      assertThat(poll.volumesToCall(List.of())).contains("v1");
       poll.callFailed("v1");
       assertThat(poll.finish()).doesNotContainKey("v1");
     }
-    assertThat(list(Map.of()).volumesToCall()).doesNotContain("v1");
+    assertThat(list(Map.of()).volumesToCall(List.of())).doesNotContain("v1");
   }
 
   @Test
@@ -252,7 +253,7 @@ class RecoveryTrackerTest {
     assertThatIllegalStateException()
         .isThrownBy(poll::finish)
         .withMessageContaining("all of its pages to one poll");
-    assertThatIllegalStateException().isThrownBy(poll::volumesToCall);
+    assertThatIllegalStateException().isThrownBy(() -> poll.volumesToCall(List.of()));
   }
 
   private static Stream<Consumer<Poll>> listOutcomes() {
@@ -301,7 +302,7 @@ class RecoveryTrackerTest {
 
     var immutable = ImmutableMap.copyOf(FAULT);
     assertThat(list(immutable).finish()).isSameAs(immutable);
-    assertThat(list(immutable).volumesToCall()).isEqualTo(Set.of());
+    assertThat(list(immutable).volumesToCall(List.of())).isEqualTo(Set.of());
   }
 
   @Test
@@ -316,11 +317,22 @@ class RecoveryTrackerTest {
       } else {
         poll.pageEnded("");
       }
-      calls.add(poll.volumesToCall());
+      calls.add(poll.volumesToCall(List.of()));
       assertThat(poll.finish()).isEmpty();
     }
     assertThat(calls)
         .containsExactly(Set.of(), Set.of("v1", "v2"), Set.of("v1", "v2"), Set.of(), Set.of());
+  }
+
+  @Test
+  void aFaultFromBeforeARestartNeedsACallIfTheListOmitsIt() {
+    bound = List.of("v1", "v2", "v3");
+    for (int i = 0; i < 3; i++) {
+      Poll poll = list(Map.of("v2", degraded("A")));
+      assertThat(poll.volumesToCall(List.of("v1", "v2"))).containsExactly("v1");
+      poll.callFailed("v1");
+      assertThat(poll.finish()).doesNotContainKey("v1");
+    }
   }
 
   @Test
@@ -329,11 +341,12 @@ class RecoveryTrackerTest {
     tracker.startPoll(List.of("v1")).pageEnded("next");
     var second = tracker.startPoll(List.of("v1"));
     second.listFailed();
-    assertThat(second.volumesToCall()).containsExactly("v1");
+    assertThat(second.volumesToCall(List.of())).containsExactly("v1");
   }
 
   @Test
   void allBoundVolumesNeedACallInAPollWithoutAList() {
-    assertThat(RecoveryTracker.of().startPoll(List.of("v1")).volumesToCall()).containsExactly("v1");
+    assertThat(RecoveryTracker.of().startPoll(List.of("v1")).volumesToCall(List.of()))
+        .containsExactly("v1");
   }
 }

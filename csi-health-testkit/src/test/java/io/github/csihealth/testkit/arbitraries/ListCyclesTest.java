@@ -111,7 +111,7 @@ class ListCyclesTest {
             poll.listFailed();
           }
           if (hasCall && !cycle.fails() && cycle.pages().size() > 1) {
-            poll.volumesToCall()
+            poll.volumesToCall(List.of())
                 .forEach(volume -> poll.callSucceeded(volume, cycle.actual().get(volume)));
           }
           return poll.finish();

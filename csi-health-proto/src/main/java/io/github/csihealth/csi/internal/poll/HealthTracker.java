@@ -110,7 +110,7 @@ final class HealthTracker {
     outcomes.pageEnded(/* nextToken= */ "");
     responses.forEach(outcomes::callSucceeded);
     // Omissions count only for the unanswerable volumes. Any other volume needs a response.
-    for (String volume : outcomes.volumesToCall()) {
+    for (String volume : outcomes.volumesToCall(/* storedFaults= */ List.of())) {
       if (!unanswerable.contains(volume)) {
         outcomes.callFailed(volume);
       }

@@ -45,7 +45,7 @@ final class InformerController {
             pvs.getStore().list().stream().map(json::asJson).map(PersistentVolume::parse).toList());
         Instant start = Instant.now();
         if (start.isAfter(nextPoll)) {
-          var reports = poll(tracker, channel, controller.volumes());
+          var reports = poll(tracker, channel, controller);
           controller.report(reports, Instant.now());
           controller.confirm(reports::containsKey, start, Instant.now());
           nextPoll = Instant.now().plus(interval);
@@ -64,8 +64,8 @@ final class InformerController {
   }
 
   private static Map<String, VolumeHealthReport> poll(
-      RecoveryTracker tracker, Channel channel, List<String> volumes) {
-    var poll = tracker.startPoll(volumes);
+      RecoveryTracker tracker, Channel channel, ClaimHealthController controller) {
+    var poll = tracker.startPoll(controller.volumes());
     try {
       var stub = ControllerGrpc.newBlockingStub(channel).withDeadlineAfter(60, SECONDS);
       var request = ControllerListVolumeHealthRequest.newBuilder();
@@ -79,7 +79,9 @@ final class InformerController {
       poll.listFailed();
       LOG.warn("cannot list volume health: {}", e.getStatus());
     }
-    poll.volumesToCall().forEach(volume -> call(poll, channel, volume));
+    for (String volume : poll.volumesToCall(controller.unhealthyVolumes())) {
+      call(poll, channel, volume);
+    }
     return poll.finish();
   }
 
