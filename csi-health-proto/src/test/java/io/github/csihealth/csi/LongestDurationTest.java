@@ -70,6 +70,7 @@ class LongestDurationTest {
             () -> assertPolls(channel -> HealthPoller.on(channel, TEN_MINUTES).spreadOver(FOREVER)),
         "NodeHealthPoller.on", this::nodePollerPolls,
         "HealthService.on", this::serviceCallsItsSource,
+        "HealthService.scanInBackground", this::serviceServesItsScan,
         "MountHealth.withTimeout", this::mountChecksRunBesideTheDriversCheck,
         "UnixServer.stop", this::serverWaitsForARunningCall);
   }
@@ -104,6 +105,21 @@ class LongestDurationTest {
     try (var driver = new Driver(service.addTo(emptyController()))) {
       assertThat(pollerOn.apply(driver.channel()).poll(List.of("v1"), /* unhealthy= */ List.of()))
           .isEqualTo(Map.of("v1", LOST));
+    }
+  }
+
+  private void serviceServesItsScan() throws Exception {
+    var service =
+        HealthService.on(Runnable::run, TEN_MINUTES)
+            .volumes(request -> Optional.empty())
+            .list(request -> Map.of("v1", LOST))
+            .createdVolumes(() -> List.of("v1", "v2"))
+            .scanInBackground(FOREVER);
+    try (var driver = new Driver(service.addTo(emptyController()))) {
+      var poller = HealthPoller.on(driver.channel(), TEN_MINUTES);
+      assertThat(poller.poll(List.of("v1", "v2"), /* unhealthy= */ List.of()))
+          .containsEntry("v1", LOST)
+          .containsKey("v2");
     }
   }
 
