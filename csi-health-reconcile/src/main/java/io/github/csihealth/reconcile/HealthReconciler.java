@@ -21,7 +21,7 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeMode;
-import io.github.csihealth.reconcile.internal.claims.RestoredHealth;
+import io.github.csihealth.reconcile.internal.objects.StoredTimes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -98,7 +98,7 @@ public final class HealthReconciler {
     VolumeHealthStatus stored = claim.healthIn(HealthPlace.STATUS);
     VolumeHealthStatus next = reconcile(stored, report, now, version);
     if (!report.isUnknown()) { // An unknown report confirms no stored condition.
-      next = RestoredHealth.withTimeAfterCreation(claim, next, now);
+      next = StoredTimes.withTimeAfterCreation(claim, next, now);
     }
     boolean clearsAnnotation =
         report.isHealthy() && !claim.healthIn(HealthPlace.ANNOTATION).isHealthy();

@@ -1,10 +1,10 @@
 package io.github.csihealth.reconcile.internal.claims;
 
-import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.HealthReconciler;
+import io.github.csihealth.reconcile.internal.objects.StoredTimes;
 import java.time.Instant;
 
 /**
@@ -35,7 +35,9 @@ public record TimedReport(
   /** Returns the status that follows from this report, by the rules of this Kubernetes version. */
   VolumeHealthStatus applyTo(VolumeHealthStatus stored, KubernetesVersion version) {
     VolumeHealthStatus next = HealthReconciler.reconcile(stored, report, since, version);
-    return isTransition && hasAdverseConditionsBefore(next, since) ? next.since(since) : next;
+    return isTransition && StoredTimes.hasAdverseConditionsBefore(next, since)
+        ? next.since(since)
+        : next;
   }
 
   /** Whether the health went from healthy to unknown, or back. */
@@ -43,16 +45,5 @@ public record TimedReport(
     return report.conditions().isEmpty()
         && previous.report.conditions().isEmpty()
         && isUnknown() != previous.isUnknown();
-  }
-
-  /**
-   * Whether the status has adverse conditions from before this time. Only whole seconds are
-   * compared, because the API server stores no fractions.
-   */
-  static boolean hasAdverseConditionsBefore(VolumeHealthStatus status, Instant time) {
-    Instant stored = status.lastTransitionTime();
-    return stored != null
-        && stored.getEpochSecond() < time.getEpochSecond()
-        && status.state() == HealthState.UNHEALTHY;
   }
 }

@@ -1,13 +1,14 @@
-package io.github.csihealth.reconcile.internal.claims;
+package io.github.csihealth.reconcile.internal.objects;
 
 import com.google.common.collect.Comparators;
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.VolumeHealthStatus;
 import java.time.Instant;
 
-/** Marks the health of a restored PVC as its own, once the driver has confirmed that health. */
-public final class RestoredHealth {
-  private RestoredHealth() {}
+/** Finds and renews transition times that are too early. */
+public final class StoredTimes {
+  private StoredTimes() {}
 
   /**
    * Replaces a transition time from before the PVC's creation with the current time. A PVC that was
@@ -18,9 +19,20 @@ public final class RestoredHealth {
       Claim claim, VolumeHealthStatus health, Instant now) {
     // This is the PVC's creation time if its health may have been copied, and otherwise null.
     Instant createdAt = claim.healthNotBefore();
-    if (createdAt == null || !TimedReport.hasAdverseConditionsBefore(health, createdAt)) {
+    if (createdAt == null || !hasAdverseConditionsBefore(health, createdAt)) {
       return health;
     }
     return health.since(Comparators.max(now, createdAt));
+  }
+
+  /**
+   * Whether the status has adverse conditions from before this time. Only whole seconds are
+   * compared, because the API server stores no fractions.
+   */
+  public static boolean hasAdverseConditionsBefore(VolumeHealthStatus status, Instant time) {
+    Instant stored = status.lastTransitionTime();
+    return stored != null
+        && stored.getEpochSecond() < time.getEpochSecond()
+        && status.state() == HealthState.UNHEALTHY;
   }
 }
