@@ -89,7 +89,13 @@ final class ActionChecker {
         return incomplete(safe, "The thread was interrupted", WAIT_AFTER_ERROR);
       }
     }
-    return check.get();
+    Decision latest = check.get();
+    if (latest.isSafe() && !latest.finding().equals(safe.finding())) {
+      // The object with this other fault has not been read.
+      return incomplete(latest, "The fault has just changed", WAIT_FOR_WATCH)
+          .withNeedsAttention(false);
+    }
+    return latest;
   }
 
   private static Decision incomplete(Decision safe, String message, Duration checkAgain) {

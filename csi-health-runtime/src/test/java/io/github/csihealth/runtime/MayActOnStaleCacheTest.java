@@ -1,6 +1,7 @@
 package io.github.csihealth.runtime;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -115,6 +116,33 @@ class MayActOnStaleCacheTest {
         fixture.startWatcher(fixture.builder(recovering).trustWithoutHeartbeat(FakeCluster.DRIVER));
 
     assertThat(decide().reason()).isEqualTo(Reason.NOT_FAILED);
+  }
+
+  @Test
+  void aFaultThatTakesOverDuringTheReadMustBeReadToo() throws Exception {
+    fixture.addReplica("db-0");
+    store(Place.PODS, /* hasFault= */ true);
+    store(Place.CSINODES, /* hasFault= */ true);
+    api = new StallingApi(Clients.plain(server.url()), "csinodes");
+    var recovering =
+        new StreamInterceptor(api) {
+          @Override
+          public StreamingResponse stream(String path) throws IOException, InterruptedException {
+            if (path.contains("fieldSelector")) {
+              store(Place.PODS, /* hasFault= */ false);
+              eventually(
+                  "the pod has recovered",
+                  () -> !fixture.condition().message().contains("Offline"));
+            }
+            return super.stream(path);
+          }
+        };
+    watcher =
+        fixture.startWatcher(fixture.builder(recovering).trustWithoutHeartbeat(FakeCluster.DRIVER));
+    api.setStalled(true);
+    store(Place.CSINODES, /* hasFault= */ false);
+
+    assertThat(decide().reason()).isEqualTo(Reason.INCOMPLETE_VIEW);
   }
 
   @ParameterizedTest
