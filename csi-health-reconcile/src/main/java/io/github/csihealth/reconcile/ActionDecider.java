@@ -194,7 +194,10 @@ final class ActionDecider {
     return shown.checkingAgainAfter(shortest.checkAgain().orElseThrow());
   }
 
-  /** Decides if no fault is stored. That shows that none exists only if all health is known. */
+  /**
+   * Returns the decision for storage without a stored fault. Unknown health may hide a fault, so
+   * the decision is {@code NOT_FAILED} only if all health is known.
+   */
   private static Decision withoutFault(PodStorageHealth health) {
     for (Finding finding : health.findings()) {
       if (finding.severity() == VolumeHealthStatusType.UNKNOWN) {

@@ -5,8 +5,6 @@ import io.github.csihealth.model.PodStorageHealth.Source;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.ClusterView;
 import io.github.csihealth.reconcile.Decision;
-import io.github.csihealth.runtime.internal.client.Responses;
-import io.github.csihealth.runtime.internal.supervision.Log;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -29,13 +27,14 @@ final class ActionChecker {
   private final ClusterView view;
   private final ClusterWatches watches;
   private final InstantSource clock;
-  private final Log log;
+  private final ClusterReader reader;
 
-  ActionChecker(ClusterView view, ClusterWatches watches, InstantSource clock, Log log) {
+  ActionChecker(
+      ClusterView view, ClusterWatches watches, InstantSource clock, ClusterReader reader) {
     this.view = view;
     this.watches = watches;
     this.clock = clock;
-    this.log = log;
+    this.reader = reader;
   }
 
   Decision checkPod(String namespace, String name, Duration minAge) {
@@ -78,12 +77,9 @@ final class ActionChecker {
           return incomplete(safe, message, WAIT_FOR_WATCH).withNeedsAttention(false);
         }
       } catch (ApiException e) {
-        String problem = "cannot list " + object.resource();
-        log.warnThrottled(/* topic= */ problem + e.status(), problem + ": " + e.getMessage());
-        // A failed connection gets a fixed text, because its own message varies from call to call.
-        String cause =
-            Responses.hasNoStatus(e) ? "the API server does not respond" : e.getMessage();
-        return incomplete(safe, "The failure cannot be read again: " + cause, WAIT_AFTER_ERROR);
+        reader.logFailedList(object.resource(), e);
+        String message = "The failure cannot be read again: " + ClusterReader.causeOf(e);
+        return incomplete(safe, message, WAIT_AFTER_ERROR);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return incomplete(safe, "The thread was interrupted", WAIT_AFTER_ERROR);

@@ -94,7 +94,7 @@ public class HealthWatcher implements AutoCloseable {
         new ClusterReader(api, namespaces, Set.copyOf(options.trustedNamespaces), supervisor);
     listeners = new WatcherListeners(view, this::refreshView, () -> isClosed, supervisor);
     watches = new ClusterWatches(reader, view, listeners, clock, options.podSelector);
-    actions = new ActionChecker(view, watches, clock, supervisor.log());
+    actions = new ActionChecker(view, watches, clock, reader);
     replacements = new ReplacementChecker(view, reader, clock, supervisor.log());
   }
 

@@ -44,7 +44,7 @@ final class ReplacementChecker {
         snapshot = readInto(snapshot, needed.get(), namespace);
       } catch (ApiException e) {
         Decision incomplete = view.checkReplacement(namespace, claimName, policy, snapshot, now);
-        logFailedList(needed.get(), e);
+        reader.logFailedList(needed.get(), e);
         return withCause(incomplete, e);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -72,18 +72,9 @@ final class ReplacementChecker {
     }
   }
 
-  private void logFailedList(Resource resource, ApiException error) {
-    String problem = "cannot list " + resource;
-    log.warnThrottled(/* topic= */ problem + error.status(), problem + ": " + error.getMessage());
-  }
-
-  /**
-   * Appends to a decision why a list could not be read. A failed connection gets a fixed text,
-   * because its own message varies from call to call.
-   */
+  /** Appends to a decision why a list could not be read. */
   private static Decision withCause(Decision incomplete, ApiException error) {
-    String cause =
-        Responses.hasNoStatus(error) ? "the API server does not respond" : error.getMessage();
+    String cause = ClusterReader.causeOf(error);
     String remedy = Responses.isForbidden(error) ? ". Grant the permission to list them" : "";
     return incomplete.withMessage(
         incomplete.message() + ", because it cannot be read: " + cause + remedy);
