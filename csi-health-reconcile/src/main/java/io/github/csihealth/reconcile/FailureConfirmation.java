@@ -5,7 +5,7 @@ import static java.util.stream.Collectors.toSet;
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.reconcile.Decision.Reason;
-import io.github.csihealth.reconcile.internal.claims.LastPoll;
+import io.github.csihealth.reconcile.internal.heartbeat.LastPoll;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import java.time.Instant;
 import java.util.HashMap;

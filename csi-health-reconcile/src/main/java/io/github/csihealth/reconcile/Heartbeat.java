@@ -7,7 +7,7 @@ import static java.util.Objects.requireNonNull;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
-import io.github.csihealth.reconcile.internal.claims.HeartbeatLease;
+import io.github.csihealth.reconcile.internal.heartbeat.HeartbeatLease;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile.internal.claims;
 
-import io.github.csihealth.reconcile.internal.claims.HeartbeatLease.FilterHalf;
+import io.github.csihealth.reconcile.internal.heartbeat.HeartbeatLease;
+import io.github.csihealth.reconcile.internal.heartbeat.HeartbeatLease.FilterHalf;
 import io.github.csihealth.reconcile.internal.objects.ResourceVersions;
 import java.util.BitSet;
 import java.util.Collection;

@@ -4,6 +4,10 @@ import static java.util.stream.Collectors.toSet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Comparators;
+import io.github.csihealth.reconcile.internal.heartbeat.BackendContact;
+import io.github.csihealth.reconcile.internal.heartbeat.HeartbeatLease;
+import io.github.csihealth.reconcile.internal.heartbeat.LastPoll;
+import io.github.csihealth.reconcile.internal.heartbeat.UncheckedVolumes;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.queue.Priority;
 import io.github.csihealth.reconcile.internal.queue.Request;

@@ -1,6 +1,6 @@
 /**
- * PVCs: their binding, status or annotation, the feature gate, the heartbeat, and warnings about
- * the setup. Not API; may change in any release.
+ * PVCs: their binding, status or annotation, the feature gate, publishing the heartbeat, and
+ * warnings about the setup. Not API; may change in any release.
  *
  * <p>Tests: {@code ClaimHealthWriterTest}, {@code AnnotationsTest}, {@code ExplicitHealthTest},
  * {@code FeatureGateTest}, {@code AdmissionTest}, {@code ClientThatDropsHealthTest}, {@code

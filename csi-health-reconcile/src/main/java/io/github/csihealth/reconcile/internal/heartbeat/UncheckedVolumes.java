@@ -1,4 +1,4 @@
-package io.github.csihealth.reconcile.internal.claims;
+package io.github.csihealth.reconcile.internal.heartbeat;
 
 import static java.util.stream.Collectors.joining;
 
@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  * @param gapsById the latest gap of each volume, by the {@link #id} of its PVC
  */
 public record UncheckedVolumes(Map<String, Gap> gapsById) {
-  static final UncheckedVolumes NONE = new UncheckedVolumes(Map.of());
+  public static final UncheckedVolumes NONE = new UncheckedVolumes(Map.of());
 
   /** Limits the size of the Lease. */
   private static final int MAX_ENTRIES = 32;
@@ -61,7 +61,7 @@ public record UncheckedVolumes(Map<String, Gap> gapsById) {
   }
 
   /** Returns the short ID under which a PVC is listed: 8 hex digits of the hash of its UID. */
-  static String id(String uid) {
+  public static String id(String uid) {
     return HexFormat.of().toHexDigits((int) HeartbeatLease.hash(uid));
   }
 
@@ -88,7 +88,7 @@ public record UncheckedVolumes(Map<String, Gap> gapsById) {
    * Returns the list after a poll that ended at {@code now}, and did not check the volumes with
    * these IDs.
    */
-  UncheckedVolumes afterPoll(Set<String> unchecked, Instant now) {
+  public UncheckedVolumes afterPoll(Set<String> unchecked, Instant now) {
     var gaps = new HashMap<>(gapsById);
     // Close the gaps of the volumes that were checked again.
     gaps.replaceAll(

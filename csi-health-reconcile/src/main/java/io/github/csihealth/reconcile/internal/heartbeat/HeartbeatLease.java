@@ -1,4 +1,4 @@
-package io.github.csihealth.reconcile.internal.claims;
+package io.github.csihealth.reconcile.internal.heartbeat;
 
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -43,9 +43,9 @@ public record HeartbeatLease(
   public static final String DRIVER = "csihealth.github.io/driver";
 
   /** The {@link #upToVersion} of a heartbeat that covers no PVC. It is older than any real one. */
-  static final String NO_VERSION = "";
+  public static final String NO_VERSION = "";
 
-  static final int FILTER_BITS = 1 << 16;
+  public static final int FILTER_BITS = 1 << 16;
 
   /** How many bits of the Bloom filter each PVC has. */
   private static final int HASH_COUNT = 3;
@@ -146,7 +146,7 @@ public record HeartbeatLease(
    * up to date and unhealthy, but a check failed yes      no
    * </pre>
    */
-  enum FilterHalf {
+  public enum FilterHalf {
     HEALTHY,
     UNHEALTHY;
 
@@ -155,9 +155,9 @@ public record HeartbeatLease(
      * has failed. {@link HeartbeatLease#covers} looks up an unhealthy PVC only in the other half,
      * so the mark affects only {@link HeartbeatLease#coversAllChecks}.
      */
-    static final FilterHalf FOR_FAILED_CHECKS = HEALTHY;
+    public static final FilterHalf FOR_FAILED_CHECKS = HEALTHY;
 
-    static FilterHalf of(Claim claim) {
+    public static FilterHalf of(Claim claim) {
       return claim.health().isHealthy() ? HEALTHY : UNHEALTHY;
     }
   }
@@ -171,14 +171,14 @@ public record HeartbeatLease(
     return true;
   }
 
-  static long hash(String uid) {
+  public static long hash(String uid) {
     return Hashing.murmur3_128().hashString(uid, UTF_8).asLong();
   }
 
   /**
    * Returns the bits of a PVC in one half of the Bloom filter, given the {@link #hash} of its UID.
    */
-  static int[] filterBits(long hash, FilterHalf half) {
+  public static int[] filterBits(long hash, FilterHalf half) {
     int halfSize = FILTER_BITS / 2;
     int offset = half == FilterHalf.HEALTHY ? halfSize : 0;
     int[] bits = new int[HASH_COUNT];
@@ -189,7 +189,7 @@ public record HeartbeatLease(
   }
 
   /** Returns the Lease as JSON. Pass an empty resourceVersion for a Lease that is to be created. */
-  String toJson(String resourceVersion) {
+  public String toJson(String resourceVersion) {
     ObjectNode lease =
         JsonNodeFactory.instance
             .objectNode()

@@ -1,4 +1,4 @@
-package io.github.csihealth.reconcile.internal.claims;
+package io.github.csihealth.reconcile.internal.heartbeat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -19,7 +19,7 @@ public record BackendContact(Instant last, Instant gapEnd) {
   /** Stands for a time that is not known. It is before any real one. */
   public static final Instant UNKNOWN_TIME = Instant.EPOCH;
 
-  static final BackendContact UNKNOWN = new BackendContact(UNKNOWN_TIME, UNKNOWN_TIME);
+  public static final BackendContact UNKNOWN = new BackendContact(UNKNOWN_TIME, UNKNOWN_TIME);
 
   private static final String LAST = "csihealth.github.io/last-contact";
   private static final String GAP_END = "csihealth.github.io/contact-restored";
@@ -27,7 +27,7 @@ public record BackendContact(Instant last, Instant gapEnd) {
   /**
    * Reads the contact times from a Lease. If it has none, the last contact is {@code otherwise}.
    */
-  static BackendContact read(JsonNode lease, Instant otherwise) {
+  public static BackendContact read(JsonNode lease, Instant otherwise) {
     return new BackendContact(time(lease, LAST, otherwise), time(lease, GAP_END, UNKNOWN_TIME));
   }
 
@@ -40,7 +40,7 @@ public record BackendContact(Instant last, Instant gapEnd) {
    * Returns this record after another contact. A difference of more than {@code maxPause} from the
    * last contact counts as a gap, also if the clock was set back.
    */
-  BackendContact withContactAt(Instant next, Duration maxPause) {
+  public BackendContact withContactAt(Instant next, Duration maxPause) {
     boolean isAfterGap = Duration.between(last, next).abs().compareTo(maxPause) > 0;
     return new BackendContact(next, isAfterGap ? next : gapEnd);
   }

@@ -1,4 +1,4 @@
-package io.github.csihealth.reconcile.internal.claims;
+package io.github.csihealth.reconcile.internal.heartbeat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -15,13 +15,13 @@ import java.util.Optional;
  */
 public record LastPoll(Instant start, UncheckedVolumes unchecked) {
   /** The start that is published until a poll has ended. It is before any real one. */
-  static final Instant NO_POLL_YET = Instant.EPOCH;
+  public static final Instant NO_POLL_YET = Instant.EPOCH;
 
   private static final String START = "csihealth.github.io/poll-start";
   private static final String UNCHECKED = "csihealth.github.io/unchecked";
 
   /** Reads the last poll from a Lease; empty if the Lease is damaged, or has format 4 or older. */
-  static Optional<LastPoll> read(JsonNode lease) {
+  public static Optional<LastPoll> read(JsonNode lease) {
     JsonNode annotations = ObjectFields.annotations(lease);
     Optional<Instant> start = ObjectFields.parseTime(annotations.path(START).asText());
     if (start.isEmpty()) {
