@@ -16,6 +16,7 @@ import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.WorkloadHealth;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.internal.heartbeat.HeartbeatLease;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.objects.VolumeFields;
 import io.github.csihealth.reconcile.internal.queue.Timeline;
@@ -192,7 +193,7 @@ public final class ClusterView {
   }
 
   private void observeLease(String key, JsonNode json) {
-    Optional<Heartbeat> heartbeat = Heartbeat.fromTree(json);
+    Optional<HeartbeatLease> heartbeat = HeartbeatLease.fromTree(json);
     if (heartbeat.isPresent()) {
       freshness.putHeartbeat(key, heartbeat.get());
     } else {

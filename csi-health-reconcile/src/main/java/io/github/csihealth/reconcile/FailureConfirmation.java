@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toSet;
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.internal.heartbeat.HeartbeatLease;
 import io.github.csihealth.reconcile.internal.heartbeat.LastPoll;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import java.time.Instant;
@@ -70,7 +71,7 @@ final class FailureConfirmation {
    * @param due when the failure reached the minimum age
    */
   Optional<Decision> objection(Claim claim, Instant due, HeartbeatEvidence heartbeats) {
-    List<Heartbeat> vouching = heartbeats.vouchingFor(claim);
+    List<HeartbeatLease> vouching = heartbeats.vouchingFor(claim);
     if (!holdsInEachNamespace(vouching, each -> !isPollStillToCome(due, each))) {
       return Optional.of(AWAITS_POLL);
     }
@@ -91,12 +92,12 @@ final class FailureConfirmation {
   }
 
   /** Whether the heartbeat shows a poll, and that poll began before this time. */
-  private static boolean isPollStillToCome(Instant time, Heartbeat heartbeat) {
-    return heartbeat.lease().lastPoll().isPresent() && !hasPolledSince(time, heartbeat);
+  private static boolean isPollStillToCome(Instant time, HeartbeatLease heartbeat) {
+    return heartbeat.lastPoll().isPresent() && !hasPolledSince(time, heartbeat);
   }
 
-  private static boolean hasPolledSince(Instant time, Heartbeat heartbeat) {
-    Optional<LastPoll> lastPoll = heartbeat.lease().lastPoll();
+  private static boolean hasPolledSince(Instant time, HeartbeatLease heartbeat) {
+    Optional<LastPoll> lastPoll = heartbeat.lastPoll();
     return lastPoll.isPresent() && !lastPoll.get().start().isBefore(time);
   }
 
@@ -104,7 +105,7 @@ final class FailureConfirmation {
    * Whether the heartbeat was renewed after an earlier decision waited, which proves that its
    * monitor is running. False if no decision has waited yet, so the first one always waits.
    */
-  private boolean wasRenewedSinceLastWait(Claim claim, Heartbeat heartbeat) {
+  private boolean wasRenewedSinceLastWait(Claim claim, HeartbeatLease heartbeat) {
     Set<Instant> earlier = earlierRenewals.get(key(claim));
     return earlier != null && !earlier.contains(heartbeat.renewTime());
   }
@@ -114,9 +115,9 @@ final class FailureConfirmation {
    * another namespace therefore cannot stand in for the real one.
    */
   private static boolean holdsInEachNamespace(
-      List<Heartbeat> heartbeats, Predicate<Heartbeat> test) {
+      List<HeartbeatLease> heartbeats, Predicate<HeartbeatLease> test) {
     Set<String> namespaces =
-        heartbeats.stream().filter(test).map(Heartbeat::namespace).collect(toSet());
-    return heartbeats.stream().map(Heartbeat::namespace).allMatch(namespaces::contains);
+        heartbeats.stream().filter(test).map(HeartbeatLease::namespace).collect(toSet());
+    return heartbeats.stream().map(HeartbeatLease::namespace).allMatch(namespaces::contains);
   }
 }

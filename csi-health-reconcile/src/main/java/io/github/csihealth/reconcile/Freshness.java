@@ -4,11 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
-import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.reconcile.internal.heartbeat.HeartbeatLease;
+import io.github.csihealth.reconcile.internal.heartbeat.HeartbeatVerdict;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -61,24 +62,11 @@ public enum Freshness {
     requireNonNull(heartbeats, "heartbeats");
     requireNonNull(trustedNamespaces, "trustedNamespaces");
     requireNonNull(now, "now");
-    var namespacesWithHeartbeat = new HashSet<String>();
-    var namespacesThatConfirm = new HashSet<String>();
-    for (Heartbeat heartbeat : heartbeats) {
-      if (heartbeat.driver().equals(volume.driver()) && !heartbeat.isIgnored(trustedNamespaces)) {
-        namespacesWithHeartbeat.add(heartbeat.namespace());
-        if (volume.isBoundTo(claim) && heartbeat.vouchesFor(claim, now)) {
-          namespacesThatConfirm.add(heartbeat.namespace());
-        }
-      }
-    }
-    if (namespacesWithHeartbeat.isEmpty() || claim.place() == HealthPlace.VSPHERE) {
-      return NO_HEARTBEAT;
-    }
-    if (trustedNamespaces.isEmpty()) {
-      // Any of these heartbeats may be forged. So none can make the PVC fresh, and one that
-      // confirms it cannot outweigh a namespace that does not.
-      return namespacesThatConfirm.containsAll(namespacesWithHeartbeat) ? NO_HEARTBEAT : STALE;
-    }
-    return namespacesThatConfirm.isEmpty() ? STALE : FRESH;
+    List<HeartbeatLease> leases = heartbeats.stream().map(Heartbeat::lease).toList();
+    return switch (HeartbeatVerdict.of(claim, volume, leases, trustedNamespaces, now)) {
+      case FRESH -> FRESH;
+      case STALE -> STALE;
+      case NO_HEARTBEAT -> NO_HEARTBEAT;
+    };
   }
 }

@@ -6,14 +6,10 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.errorprone.annotations.CheckReturnValue;
-import io.github.csihealth.model.Claim;
 import io.github.csihealth.reconcile.internal.heartbeat.HeartbeatLease;
-import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.queue.Response;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -38,8 +34,8 @@ public final class Heartbeat {
 
   private final HeartbeatLease lease;
 
-  private Heartbeat(JsonNode json) {
-    lease = HeartbeatLease.read(json);
+  private Heartbeat(HeartbeatLease lease) {
+    this.lease = lease;
   }
 
   /**
@@ -58,13 +54,10 @@ public final class Heartbeat {
         "expected the JSON of a Lease or a list of Leases%s",
         kind.isEmpty() ? "" : ", not a " + kind);
     Stream<JsonNode> leases = root.has("items") ? elements(root.get("items")) : Stream.of(root);
-    return leases.flatMap(lease -> fromTree(lease).stream()).toList();
-  }
-
-  /** Reads a Lease; empty if it is not a heartbeat. */
-  static Optional<Heartbeat> fromTree(JsonNode lease) {
-    boolean isHeartbeat = ObjectFields.annotations(lease).has(HeartbeatLease.DRIVER);
-    return isHeartbeat ? Optional.of(new Heartbeat(lease)) : Optional.empty();
+    return leases
+        .flatMap(lease -> HeartbeatLease.fromTree(lease).stream())
+        .map(Heartbeat::new)
+        .toList();
   }
 
   /**
@@ -103,21 +96,11 @@ public final class Heartbeat {
    */
   public boolean isExpired(Instant now) {
     requireNonNull(now, "now");
-    return Duration.between(renewTime(), now).abs().compareTo(HeartbeatLease.DURATION) >= 0;
+    return lease.isExpired(now);
   }
 
   HeartbeatLease lease() {
     return lease;
-  }
-
-  /** Whether this heartbeat is outside the trusted namespaces. If there are none, all count. */
-  boolean isIgnored(Set<String> trustedNamespaces) {
-    return !trustedNamespaces.isEmpty() && !trustedNamespaces.contains(namespace());
-  }
-
-  /** Whether this heartbeat has not expired, and covers the PVC. */
-  boolean vouchesFor(Claim claim, Instant now) {
-    return !isExpired(now) && lease.covers(claim);
   }
 
   @Override

@@ -10,6 +10,8 @@ import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementPolicy.Waiver;
 import io.github.csihealth.reconcile.internal.heartbeat.BackendContact;
+import io.github.csihealth.reconcile.internal.heartbeat.HeartbeatLease;
+import io.github.csihealth.reconcile.internal.heartbeat.HeartbeatVerdict;
 import io.github.csihealth.reconcile.internal.heartbeat.LastPoll;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.Period;
@@ -40,9 +42,9 @@ final class HeartbeatEvidence {
 
   /**
    * The heartbeats in the trusted namespaces. If no namespace is trusted, these are all heartbeats,
-   * and {@link Freshness#of} lets them make a PVC stale, but never fresh.
+   * and {@link HeartbeatVerdict#of} lets them make a PVC stale, but never fresh.
    */
-  private final List<Heartbeat> heartbeats;
+  private final List<HeartbeatLease> heartbeats;
 
   private final Set<String> trustedNamespaces;
   private final ObservedClaims claims;
@@ -52,7 +54,7 @@ final class HeartbeatEvidence {
   private final Instant now;
 
   private HeartbeatEvidence(
-      Collection<Heartbeat> heartbeats,
+      Collection<HeartbeatLease> heartbeats,
       boolean isListForbidden,
       Demand demand,
       ViewOptions options,
@@ -75,9 +77,9 @@ final class HeartbeatEvidence {
       ViewOptions options,
       ObservedClaims claims,
       Instant now) {
-    List<Heartbeat> listed =
+    List<HeartbeatLease> listed =
         snapshot.list(Resource.HEARTBEATS).orElse(List.of()).stream()
-            .flatMap(lease -> Heartbeat.fromTree(lease).stream())
+            .flatMap(lease -> HeartbeatLease.fromTree(lease).stream())
             .toList();
     var demand =
         new Demand(
@@ -90,7 +92,7 @@ final class HeartbeatEvidence {
 
   /** Returns the evidence of watched heartbeats, for an action on an unusable volume. */
   static HeartbeatEvidence forAction(
-      Collection<Heartbeat> watched, ViewOptions options, ObservedClaims claims, Instant now) {
+      Collection<HeartbeatLease> watched, ViewOptions options, ObservedClaims claims, Instant now) {
     var demand =
         new Demand(
             Usability.UNUSABLE, /* isWaived= */ false, "trustWithoutHeartbeat on the watcher");
@@ -105,18 +107,18 @@ final class HeartbeatEvidence {
 
   /** When each heartbeat was last renewed. */
   Set<Instant> renewals() {
-    return heartbeats.stream().map(Heartbeat::renewTime).collect(toSet());
+    return heartbeats.stream().map(HeartbeatLease::renewTime).collect(toSet());
   }
 
-  private Freshness freshness(Claim claim) {
+  private HeartbeatVerdict freshness(Claim claim) {
     return claims
         .volumeOrSubstitute(claim)
-        .map(volume -> Freshness.of(claim, volume, heartbeats, trustedNamespaces, now))
-        .orElse(Freshness.STALE);
+        .map(volume -> HeartbeatVerdict.of(claim, volume, heartbeats, trustedNamespaces, now))
+        .orElse(HeartbeatVerdict.STALE);
   }
 
   boolean isStale(Claim claim) {
-    return freshness(claim) == Freshness.STALE;
+    return freshness(claim) == HeartbeatVerdict.STALE;
   }
 
   /** Whether the policy or the view accepts the health of this PVC without a trusted heartbeat. */
@@ -124,13 +126,13 @@ final class HeartbeatEvidence {
     return demand.isWaived() || options.mayLackHeartbeat(claims.driverOf(claim));
   }
 
-  private List<Heartbeat> ofDriver(Claim claim) {
+  private List<HeartbeatLease> ofDriver(Claim claim) {
     String driver = claims.driverOf(claim);
     return heartbeats.stream().filter(each -> each.driver().equals(driver)).toList();
   }
 
   /** The heartbeats that say that the stored health of this PVC is current. */
-  List<Heartbeat> vouchingFor(Claim claim) {
+  List<HeartbeatLease> vouchingFor(Claim claim) {
     return ofDriver(claim).stream().filter(each -> each.vouchesFor(claim, now)).toList();
   }
 
@@ -139,8 +141,7 @@ final class HeartbeatEvidence {
    */
   boolean isFullyChecked(Claim claim) {
     return switch (freshness(claim)) {
-      case FRESH ->
-          vouchingFor(claim).stream().anyMatch(each -> each.lease().coversAllChecks(claim));
+      case FRESH -> vouchingFor(claim).stream().anyMatch(each -> each.coversAllChecks(claim));
       case NO_HEARTBEAT -> mayLackHeartbeat(claim);
       case STALE -> false;
     };
@@ -148,15 +149,15 @@ final class HeartbeatEvidence {
 
   /** Why the stored health of the PVC cannot be acted on. */
   Optional<Decision> objectionToHealth(Claim claim) {
-    Freshness freshness = freshness(claim);
-    if (freshness == Freshness.STALE) {
+    HeartbeatVerdict freshness = freshness(claim);
+    if (freshness == HeartbeatVerdict.STALE) {
       return Optional.of(
           Decisions.soon(
               Reason.STALE,
               "The health is stale. If this lasts, check the health monitor of %s and the Leases with the label %s"
-                  .formatted(claims.driverOf(claim), Heartbeat.LABEL)));
+                  .formatted(claims.driverOf(claim), HeartbeatLease.LABEL)));
     }
-    if (freshness == Freshness.FRESH) {
+    if (freshness == HeartbeatVerdict.FRESH) {
       return objectionToNodeReports(claim);
     }
     if (claim.place() == HealthPlace.ANNOTATION) {
@@ -226,8 +227,7 @@ final class HeartbeatEvidence {
    */
   boolean hasFoundWorkingVolumeSince(Claim claim, Instant time) {
     return !trustedNamespaces.isEmpty()
-        && vouchingFor(claim).stream()
-            .anyMatch(each -> each.lease().contact().last().isAfter(time));
+        && vouchingFor(claim).stream().anyMatch(each -> each.contact().last().isAfter(time));
   }
 
   /**
@@ -237,7 +237,7 @@ final class HeartbeatEvidence {
    */
   Instant contactRestored(Claim claim) {
     return ofDriver(claim).stream()
-        .map(each -> Comparators.min(each.lease().contact().gapEnd(), each.renewTime()))
+        .map(each -> Comparators.min(each.contact().gapEnd(), each.renewTime()))
         .max(Comparator.naturalOrder())
         .orElse(BackendContact.UNKNOWN_TIME);
   }
@@ -268,18 +268,19 @@ final class HeartbeatEvidence {
    * The gap that the heartbeat lists for a PVC that is not stale, if that gap has ended. An open
    * gap is outdated, because another monitor checks the volume now.
    */
-  private static Optional<Period> endedGap(Heartbeat heartbeat, Claim claim) {
+  private static Optional<Period> endedGap(HeartbeatLease heartbeat, Claim claim) {
     return listedGap(heartbeat, claim).filter(Period::hasRecovered);
   }
 
   /** The latest gap in the checks of a stale PVC, according to one heartbeat. */
-  private Optional<Period> gapWhileStale(Heartbeat heartbeat, Claim claim, Instant assumedStart) {
+  private Optional<Period> gapWhileStale(
+      HeartbeatLease heartbeat, Claim claim, Instant assumedStart) {
     Optional<Period> listed = listedGap(heartbeat, claim);
     boolean isListedAsOpen = listed.isPresent() && !listed.get().hasRecovered();
     if (isListedAsOpen) {
       return listed;
     }
-    boolean isMonitorDown = heartbeat.isExpired(now) || heartbeat.lease().coversNothing();
+    boolean isMonitorDown = heartbeat.isExpired(now) || heartbeat.coversNothing();
     if (isMonitorDown) {
       return Optional.of(Period.openEnded(heartbeat.renewTime()));
     }
@@ -290,17 +291,16 @@ final class HeartbeatEvidence {
   }
 
   /** The period in which the heartbeat says that polls failed to check the PVC's volume. */
-  private static Optional<Period> listedGap(Heartbeat heartbeat, Claim claim) {
+  private static Optional<Period> listedGap(HeartbeatLease heartbeat, Claim claim) {
     return heartbeat
-        .lease()
         .lastPoll()
         .flatMap(poll -> poll.unchecked().gapOf(claim.uid()))
         .map(gap -> new Period(gap.start(), gap.end(), /* hasRecovered= */ !gap.isOpen()));
   }
 
   /** Whether the heartbeat has no list of unchecked volumes, or one that is full. */
-  private static boolean mayOmitOpenGaps(Heartbeat heartbeat) {
-    Optional<LastPoll> poll = heartbeat.lease().lastPoll();
+  private static boolean mayOmitOpenGaps(HeartbeatLease heartbeat) {
+    Optional<LastPoll> poll = heartbeat.lastPoll();
     return poll.isEmpty() || !poll.get().unchecked().listsAllOpenGaps();
   }
 }

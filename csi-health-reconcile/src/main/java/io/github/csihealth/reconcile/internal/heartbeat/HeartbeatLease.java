@@ -20,6 +20,7 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.BitSet;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The content of a heartbeat Lease, which says for which PVCs the stored health is up to date.
@@ -71,6 +72,12 @@ public record HeartbeatLease(
         + Hashing.sha256().hashString(identity, UTF_8).toString().substring(0, NAME_HASH_LENGTH);
   }
 
+  /** {@linkplain #read Reads} a Lease; empty if it is not a heartbeat. */
+  public static Optional<HeartbeatLease> fromTree(JsonNode lease) {
+    boolean isHeartbeat = ObjectFields.annotations(lease).has(DRIVER);
+    return isHeartbeat ? Optional.of(read(lease)) : Optional.empty();
+  }
+
   /** Reads a Lease. If it is damaged, the result has expired and covers no PVC. */
   public static HeartbeatLease read(JsonNode lease) {
     JsonNode annotations = ObjectFields.annotations(lease);
@@ -114,6 +121,21 @@ public record HeartbeatLease(
     byte[] bytes = BaseEncoding.base64().decode(text);
     checkArgument(BaseEncoding.base64().encode(bytes).equals(text));
     return BitSet.valueOf(bytes);
+  }
+
+  /** Whether the last renewal is a minute or more before or after {@code now}. */
+  public boolean isExpired(Instant now) {
+    return Duration.between(renewTime, now).abs().compareTo(DURATION) >= 0;
+  }
+
+  /** Whether this heartbeat is outside the trusted namespaces. If there are none, all count. */
+  public boolean isIgnored(Set<String> trustedNamespaces) {
+    return !trustedNamespaces.isEmpty() && !trustedNamespaces.contains(namespace);
+  }
+
+  /** Whether this heartbeat has not expired, and covers the PVC. */
+  public boolean vouchesFor(Claim claim, Instant now) {
+    return !isExpired(now) && covers(claim);
   }
 
   /** Whether the Lease is damaged, or its monitor has stopped or has no recent poll. */

@@ -9,8 +9,8 @@ import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.Decision.Reason;
-import io.github.csihealth.reconcile.Freshness;
-import io.github.csihealth.reconcile.Heartbeat;
+import io.github.csihealth.reconcile.internal.heartbeat.HeartbeatLease;
+import io.github.csihealth.reconcile.internal.heartbeat.HeartbeatVerdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -52,7 +52,7 @@ public final class ClaimFreshness {
 
   private final ObservedClaims claims;
   private final ViewOptions options;
-  private final Map<String, Heartbeat> heartbeats = new HashMap<>();
+  private final Map<String, HeartbeatLease> heartbeats = new HashMap<>();
   private final Map<String, Instant> lastFreshByClaim = new HashMap<>();
   private boolean areWatchesWorking = true;
 
@@ -65,7 +65,7 @@ public final class ClaimFreshness {
     return new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, reason, message);
   }
 
-  public void putHeartbeat(String leaseKey, Heartbeat heartbeat) {
+  public void putHeartbeat(String leaseKey, HeartbeatLease heartbeat) {
     heartbeats.put(leaseKey, heartbeat);
   }
 
@@ -81,7 +81,7 @@ public final class ClaimFreshness {
     return areWatchesWorking;
   }
 
-  public Collection<Heartbeat> heartbeats() {
+  public Collection<HeartbeatLease> heartbeats() {
     return Collections.unmodifiableCollection(heartbeats.values());
   }
 
@@ -129,7 +129,7 @@ public final class ClaimFreshness {
     if (isDriverUnknown(claim)) {
       return;
     }
-    if (freshness(claim, now) == Freshness.FRESH) {
+    if (freshness(claim, now) == HeartbeatVerdict.FRESH) {
       lastFreshByClaim.put(key(claim), now);
     } else if (!isInGracePeriod(claim, now)) {
       endGracePeriod(key(claim));
@@ -195,15 +195,15 @@ public final class ClaimFreshness {
     return lastFresh != null && now.isBefore(lastFresh.plus(STALE_GRACE));
   }
 
-  private Freshness freshness(Claim claim, Instant now) {
+  private HeartbeatVerdict freshness(Claim claim, Instant now) {
     PersistentVolume volume = claims.volumeOrSubstitute(claim).orElse(null);
     if (volume == null) {
-      return Freshness.STALE;
+      return HeartbeatVerdict.STALE;
     }
-    Freshness found =
-        Freshness.of(claim, volume, heartbeats.values(), options.trustedNamespaces(), now);
-    if (found == Freshness.NO_HEARTBEAT && options.mayLackHeartbeat(volume.driver())) {
-      return Freshness.FRESH;
+    HeartbeatVerdict found =
+        HeartbeatVerdict.of(claim, volume, heartbeats.values(), options.trustedNamespaces(), now);
+    if (found == HeartbeatVerdict.NO_HEARTBEAT && options.mayLackHeartbeat(volume.driver())) {
+      return HeartbeatVerdict.FRESH;
     }
     return found;
   }
