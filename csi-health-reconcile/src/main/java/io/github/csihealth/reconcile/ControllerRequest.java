@@ -2,10 +2,7 @@ package io.github.csihealth.reconcile;
 
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
 
-/**
- * An HTTP request that a {@link HealthController} or a {@link ReplacementEngine} wants sent to the
- * API server.
- */
+/** An HTTP request that a {@link HealthController} wants sent to the API server. */
 public final class ControllerRequest {
   private final RequestQueue.InFlight inFlight;
 
@@ -17,10 +14,7 @@ public final class ControllerRequest {
     return inFlight;
   }
 
-  /**
-   * Returns the HTTP method: GET, POST, PUT or PATCH. A {@link ReplacementEngine} also uses DELETE,
-   * with a body that must be sent.
-   */
+  /** Returns the HTTP method: GET, POST, PUT or PATCH. */
   public String method() {
     return inFlight.request().method();
   }

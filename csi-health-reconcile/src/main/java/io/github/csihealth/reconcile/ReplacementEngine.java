@@ -6,21 +6,19 @@ import static java.util.Objects.requireNonNull;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.reconcile.internal.queue.Request;
-import io.github.csihealth.reconcile.internal.queue.RequestQueue;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import io.github.csihealth.reconcile.internal.replace.ClusterRequests;
 import io.github.csihealth.reconcile.internal.replace.Replacement;
 import io.github.csihealth.reconcile.internal.replace.StepContext;
 import io.github.csihealth.reconcile.internal.replace.ViewOfClaim;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * Replaces the volume of a PersistentVolumeClaim (PVC) step by step, and keeps the old volume. It
- * decides each step, and sends the requests through your {@link RequestSender}. It is immutable and
- * reads no clock.
+ * decides each step, and sends the requests through a {@link Sender}. It is immutable and reads no
+ * clock.
  *
  * <p>By default, the engine leaves it to the PVC's owner, such as a StatefulSet, to {@linkplain
  * #recreatingClaims create the new PVC}. A replacement {@linkplain #oneAtATime waits} only for
@@ -33,6 +31,17 @@ import java.util.function.Supplier;
 @CheckReturnValue
 @SuppressWarnings("exports") // Users need not have the annotation.
 public final class ReplacementEngine {
+  /** Sends the requests of a replacement to the API server. */
+  @FunctionalInterface
+  public interface Sender {
+    /**
+     * Sends one request without retries, and returns the response, whatever its status code.
+     *
+     * @throws Exception if there is no response
+     */
+    ApiAnswer send(Request request) throws Exception;
+  }
+
   private final ClusterView view;
   private final StepContext.Options options;
 
@@ -91,11 +100,7 @@ public final class ReplacementEngine {
    */
   @CanIgnoreReturnValue
   public ReplacementStep reconcile(
-      String namespace,
-      String claimName,
-      Supplier<Decision> decider,
-      RequestSender sender,
-      Instant now) {
+      String namespace, String claimName, Supplier<Decision> decider, Sender sender, Instant now) {
     requireNonNull(namespace, "namespace");
     requireNonNull(claimName, "claimName");
     requireNonNull(decider, "decider");
@@ -106,16 +111,9 @@ public final class ReplacementEngine {
     var api =
         new ClusterRequests(
             namespace,
-            request -> Response.send(() -> sender.send(toPublic(request))),
+            request -> Response.send(() -> sender.send(request)),
             name -> view.claim(namespace, name).isPresent());
     ViewOfClaim seen = view.viewOfClaim(namespace, claimName, now);
     return new Replacement(new StepContext(claimName, decider, options, api, seen, now)).takeStep();
-  }
-
-  /** Wraps a request for the sender. No queue sends it, so its task and deadline are never used. */
-  private static ControllerRequest toPublic(Request request) {
-    RequestQueue.Task taskWithoutRequests = Optional::empty;
-    return new ControllerRequest(
-        new RequestQueue.InFlight(taskWithoutRequests, request, /* deadline= */ Instant.MAX));
   }
 }

@@ -1,9 +1,6 @@
 package io.github.csihealth.reconcile;
 
-/**
- * Sends the requests of a {@link HealthController} or a {@link ReplacementEngine} with your
- * Kubernetes client.
- */
+/** Sends the requests of a {@link HealthController} with your Kubernetes client. */
 @FunctionalInterface
 public interface RequestSender {
   /**

@@ -5,11 +5,11 @@ import static java.util.Objects.requireNonNull;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.reconcile.ApiAnswer;
-import io.github.csihealth.reconcile.ControllerRequest;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.ReplacementEngine;
 import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.reconcile.ReplacementStep;
+import io.github.csihealth.reconcile.internal.queue.Request;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -155,7 +155,7 @@ public class VolumeReplacer {
     return engine.reconcile(namespace, claimName, whileOpen, this::send, health.clock().instant());
   }
 
-  private ApiAnswer send(ControllerRequest request) throws ApiException, InterruptedException {
+  private ApiAnswer send(Request request) throws ApiException, InterruptedException {
     return health.api().exchange(request.method(), request.path(), request.body());
   }
 }

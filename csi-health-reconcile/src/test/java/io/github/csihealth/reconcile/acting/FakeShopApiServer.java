@@ -10,9 +10,9 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
-import io.github.csihealth.reconcile.ControllerRequest;
-import io.github.csihealth.reconcile.RequestSender;
+import io.github.csihealth.reconcile.ReplacementEngine.Sender;
 import io.github.csihealth.reconcile.fixtures.Shop;
+import io.github.csihealth.reconcile.internal.queue.Request;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,7 +27,7 @@ import java.util.Set;
  * records each write that had an effect, such as {@code DELETE data-db-0} or {@code EVICT db-0}. A
  * PVC that it creates is bound at once.
  */
-final class FakeShopApiServer implements RequestSender {
+final class FakeShopApiServer implements Sender {
   private static final int PAGE_SIZE = 2;
 
   private final Shop shop;
@@ -120,7 +120,7 @@ final class FakeShopApiServer implements RequestSender {
   }
 
   @Override
-  public ApiAnswer send(ControllerRequest request) {
+  public ApiAnswer send(Request request) {
     List<String> url = Splitter.on('?').splitToList(request.path());
     String path = url.get(0);
     String query = url.size() > 1 ? url.get(1) : "";
@@ -155,8 +155,7 @@ final class FakeShopApiServer implements RequestSender {
     return apply(request, resource, name, body);
   }
 
-  private ApiAnswer apply(
-      ControllerRequest request, Resource resource, String name, JsonNode body) {
+  private ApiAnswer apply(Request request, Resource resource, String name, JsonNode body) {
     ObjectNode stored = shop.get(resource, name);
     switch (request.method()) {
       case "PUT" -> {

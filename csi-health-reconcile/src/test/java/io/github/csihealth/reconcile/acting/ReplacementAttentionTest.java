@@ -8,8 +8,8 @@ import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementEngine.Sender;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
-import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.time.Duration;
 import java.util.List;
@@ -127,7 +127,7 @@ class ReplacementAttentionTest {
   @Test
   void aReplacementThatHasBegunNeedsAttentionOnlyAfterItsDeadline() {
     fixture.step(Kind.RETAINING_VOLUME);
-    RequestSender failing = request -> new ApiAnswer(500, Map.of(), "");
+    Sender failing = request -> new ApiAnswer(500, Map.of(), "");
     assertThat(fixture.reconcile(failing).needsAttention()).isFalse();
     shop.passSeconds(600);
     assertThat(fixture.reconcile(failing).needsAttention()).isTrue();

@@ -8,9 +8,9 @@ import static io.github.csihealth.reconcile.fixtures.Shop.STATEFUL_SET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementEngine.Sender;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
-import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.acting.ReplacementEngineFixture.Stage;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.time.Duration;
@@ -38,7 +38,7 @@ class ReplacementDeadlineTest {
   private final FakeShopApiServer api = fixture.api;
 
   /** Expects the same wait for ten minutes from now, and then that the replacement is blocked. */
-  private void assertStallsAfterTenMinutes(RequestSender sender, Kind wait, String... parts) {
+  private void assertStallsAfterTenMinutes(Sender sender, Kind wait, String... parts) {
     Instant since = shop.now();
     for (int seconds : List.of(0, 599)) { // At once, and a second before the deadline.
       shop.passSeconds(seconds);
@@ -196,7 +196,7 @@ class ReplacementDeadlineTest {
     fixture.runUntil(stage);
     shop.passSeconds(599);
     fixture.restart();
-    RequestSender failing = request -> FakeShopApiServer.status(500);
+    Sender failing = request -> FakeShopApiServer.status(500);
     fixture.stepThrough(failing, Kind.FAILED);
     shop.passSeconds(1);
     fixture.stepThrough(failing, Kind.BLOCKED);

@@ -11,9 +11,9 @@ import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementEngine;
+import io.github.csihealth.reconcile.ReplacementEngine.Sender;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
-import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.util.Arrays;
 import java.util.List;
@@ -150,16 +150,16 @@ final class ReplacementEngineFixture implements AfterEachCallback {
     return hasFailed ? decision : decision(Reason.NOT_FAILED);
   }
 
-  ReplacementStep reconcile(RequestSender sender) {
+  ReplacementStep reconcile(Sender sender) {
     return reconcile(DATA, sender);
   }
 
-  ReplacementStep reconcile(String claim, RequestSender sender) {
+  ReplacementStep reconcile(String claim, Sender sender) {
     api.finishDeletions();
     return engine.reconcile("shop", claim, () -> decide(claim), sender, shop.now());
   }
 
-  void reconcileTimes(int times, String claim, RequestSender sender) {
+  void reconcileTimes(int times, String claim, Sender sender) {
     for (int i = 0; i < times; i++) {
       reconcile(claim, sender);
     }
@@ -182,7 +182,7 @@ final class ReplacementEngineFixture implements AfterEachCallback {
     assertThat(step.message()).contains(messagePart);
   }
 
-  ReplacementStep stepThrough(RequestSender sender, Kind expected) {
+  ReplacementStep stepThrough(Sender sender, Kind expected) {
     return assertKind(reconcile(sender), expected);
   }
 
@@ -216,7 +216,7 @@ final class ReplacementEngineFixture implements AfterEachCallback {
   }
 
   /** Runs the action before the request with this number. The first has the number 0. */
-  RequestSender runningBeforeRequest(int number, Runnable action) {
+  Sender runningBeforeRequest(int number, Runnable action) {
     var count = new AtomicInteger();
     return request -> {
       if (count.getAndIncrement() == number) {
@@ -226,7 +226,7 @@ final class ReplacementEngineFixture implements AfterEachCallback {
     };
   }
 
-  RequestSender runningBefore(String method, Runnable action) {
+  Sender runningBefore(String method, Runnable action) {
     return request -> {
       if (request.method().equals(method)) {
         action.run();
@@ -236,11 +236,11 @@ final class ReplacementEngineFixture implements AfterEachCallback {
   }
 
   /** Gives this response to each request with the method, and does not send that request. */
-  RequestSender responding(String method, ApiAnswer response) {
+  Sender responding(String method, ApiAnswer response) {
     return request -> request.method().equals(method) ? response : api.send(request);
   }
 
-  RequestSender rejectingPostTo(String pathSuffix, ApiAnswer response) {
+  Sender rejectingPostTo(String pathSuffix, ApiAnswer response) {
     return request ->
         request.method().equals("POST") && request.path().endsWith(pathSuffix)
             ? response

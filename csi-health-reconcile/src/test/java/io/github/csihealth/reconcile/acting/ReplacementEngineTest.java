@@ -15,9 +15,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementEngine.Sender;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
-import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.acting.ReplacementEngineFixture.Stage;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.io.IOException;
@@ -54,7 +54,7 @@ class ReplacementEngineTest {
   private static final int STEPS_OF_A_REPLACEMENT = 6;
 
   /** A sender for steps that must need no request: none would get a response. */
-  private static final RequestSender UNREACHABLE = request -> null;
+  private static final Sender UNREACHABLE = request -> null;
 
   @RegisterExtension final ReplacementEngineFixture fixture = new ReplacementEngineFixture();
   private final Shop shop = fixture.shop;
@@ -348,7 +348,7 @@ class ReplacementEngineTest {
     // That request fails. For a while, later writes are applied, but lose their responses.
     int lastUnreliableRequest = requestNumber + 19;
     int enoughSteps = 20;
-    RequestSender unreliable =
+    Sender unreliable =
         request -> {
           int index = count.getAndIncrement();
           if (index == requestNumber) {
@@ -397,7 +397,7 @@ class ReplacementEngineTest {
   @Test
   void aProxysHtmlPageIsNotReadAsAnEmptyList() {
     fixture.step(Kind.RETAINING_VOLUME);
-    RequestSender proxy =
+    Sender proxy =
         request -> {
           boolean isListOrDryRun = request.path().contains("?");
           return isListOrDryRun ? new ApiAnswer(200, Map.of(), "<html>") : api.send(request);
@@ -431,7 +431,7 @@ class ReplacementEngineTest {
   @ParameterizedTest
   @ValueSource(ints = {403, 422, 500})
   void aDeletionThatKeepsBeingRejectedDoesNotWriteThePvAgain(int status) {
-    RequestSender rejecting = fixture.responding("DELETE", FakeShopApiServer.status(status));
+    Sender rejecting = fixture.responding("DELETE", FakeShopApiServer.status(status));
     fixture.reconcileTimes(2, DATA, rejecting); // Retains the PV, and first tries to delete.
     api.clearWrites();
 
@@ -459,7 +459,7 @@ class ReplacementEngineTest {
               cluster.shop.putPod("db-0", STATEFUL_SET, DATA);
             }
           };
-      RequestSender overtaken = cluster.runningBeforeRequest(requestNumber, secondInstance);
+      Sender overtaken = cluster.runningBeforeRequest(requestNumber, secondInstance);
       cluster.reconcileTimes(2 * STEPS_OF_A_REPLACEMENT, DATA, overtaken);
       cluster.assertReplacedOnce();
       cluster.assertNothingIsDestroyed();

@@ -14,8 +14,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementEngine.Sender;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
-import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.acting.ReplacementEngineFixture.Stage;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.util.ArrayList;
@@ -306,7 +306,7 @@ class ReplacementEvictionTest {
   void eachPodOfThePvcMustPassTheDryRun() {
     shop.putPod("reader", STATEFUL_SET, DATA);
     for (String pod : List.of("db-0", "reader")) {
-      RequestSender budget =
+      Sender budget =
           request ->
               request.path().contains(pod + "/eviction")
                   ? FakeShopApiServer.status(429)
@@ -350,7 +350,7 @@ class ReplacementEvictionTest {
   @Test
   void aPodThatGotTheNewPvcDuringAStepIsNotEvicted() {
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
-    RequestSender overtaken =
+    Sender overtaken =
         request -> {
           if (request.path().contains("/pods?")) {
             shop.addClaim("shop", DATA); // The PVC is recreated while the engine lists the pods.
@@ -370,7 +370,7 @@ class ReplacementEvictionTest {
         "{'nodeName': 'n', 'volumes': [{'name': 'data', 'persistentVolumeClaim': {'claimName': '%s'}}, {'name': 'keys', 'csi': {'driver': 'vault'}}]}",
         DATA);
     // The read of a PVC with an empty name would end in a slash.
-    RequestSender strict =
+    Sender strict =
         request -> request.path().endsWith("/") ? FakeShopApiServer.status(400) : api.send(request);
     fixture.stepThrough(strict, Kind.RETAINING_VOLUME);
   }

@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementEngine.Sender;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
-import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.fixtures.Gateways;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.util.List;
@@ -66,7 +66,7 @@ class ReplacementGatewayTest {
   }
 
   /** A gateway responds to {@code count} requests in a row, from the first whose path matches. */
-  private RequestSender outageFrom(String pathRegex, ApiAnswer response, int count) {
+  private Sender outageFrom(String pathRegex, ApiAnswer response, int count) {
     var sent = new AtomicInteger();
     return request -> {
       boolean hasBegun = sent.get() > 0 || request.path().matches(pathRegex);
@@ -74,7 +74,7 @@ class ReplacementGatewayTest {
     };
   }
 
-  private RequestSender respondingAlways(String pathRegex, ApiAnswer response) {
+  private Sender respondingAlways(String pathRegex, ApiAnswer response) {
     return request -> request.path().matches(pathRegex) ? response : api.send(request);
   }
 
@@ -109,7 +109,7 @@ class ReplacementGatewayTest {
   void anotherPvcThatTheViewHasIsNotGoneIfItsReadsAndItsListFail() {
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
     shop.terminate(CLAIMS, LOG);
-    RequestSender broken =
+    Sender broken =
         respondingAlways(".*/(log-db-0|persistentvolumeclaims\\?.*)", Gateways.of(404, ""));
 
     fixture.stepThrough(broken, Kind.FAILED);
@@ -118,7 +118,7 @@ class ReplacementGatewayTest {
   @ParameterizedTest
   @ValueSource(strings = {"persistentvolumeclaims", "persistentvolumes"})
   void aResourceWithoutARouteFailsEachStep(String resource) {
-    RequestSender broken = respondingAlways(".*/" + resource + "[/?].*", Gateways.of(404, ""));
+    Sender broken = respondingAlways(".*/" + resource + "[/?].*", Gateways.of(404, ""));
     for (Kind next : List.of(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD)) {
       ReplacementStep step = fixture.reconcile(broken);
       assertThat(step.kind()).isEqualTo(Kind.FAILED);
@@ -160,7 +160,7 @@ class ReplacementGatewayTest {
   void aSecond404ThatIsAWebPageDoesNotShowThatASnapshotIsGone() {
     runUntilEvictionWithASnapshotAsSource();
     var reads = new AtomicInteger();
-    RequestSender gateway =
+    Sender gateway =
         request -> {
           if (!request.path().contains("/volumesnapshots")) {
             return api.send(request);
@@ -212,7 +212,7 @@ class ReplacementGatewayTest {
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
     var gone =
         Gateways.of(404, "{'details': {'kind': 'persistentvolumeclaims', 'name': 'data-db-0'}}");
-    RequestSender withoutLists =
+    Sender withoutLists =
         request -> {
           if (request.path().matches(".*/(pods|persistentvolumeclaims)\\?.*")) {
             return FakeShopApiServer.status(500);
@@ -225,7 +225,7 @@ class ReplacementGatewayTest {
 
   @Test
   void aMockMaySendABare404AndNoListOfPvcs() {
-    RequestSender mock =
+    Sender mock =
         request -> {
           ApiAnswer response = api.send(request);
           boolean isList = request.path().contains("/persistentvolumeclaims?");
@@ -243,14 +243,14 @@ class ReplacementGatewayTest {
     for (String path : List.of(".*/pods\\?.*", ".*/persistentvolumes\\?.*")) {
       fixture.stepThrough(respondingAlways(path, response), Kind.FAILED);
     }
-    RequestSender sender = fixture.responding("PUT", response);
+    Sender sender = fixture.responding("PUT", response);
     fixture.stepThrough(sender, Kind.FAILED);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"<html></html>", "OK", "{}", ""})
   void noDeletionEvictionOrCreationIsTakenFromAGateway(String body) {
-    RequestSender gateway =
+    Sender gateway =
         request -> {
           boolean isDryRun = request.path().endsWith("dryRun=All");
           return !isDryRun && request.method().matches("DELETE|POST")
@@ -361,7 +361,7 @@ class ReplacementGatewayTest {
   void aDeletionThatAGatewayHasBlockedIsSentOnceAndCountsAsNotMade(ApiAnswer error) {
     fixture.step(Kind.RETAINING_VOLUME);
     var deletions = new AtomicInteger();
-    RequestSender blocking =
+    Sender blocking =
         request -> {
           if (!request.method().equals("DELETE")) {
             return api.send(request);
@@ -380,7 +380,7 @@ class ReplacementGatewayTest {
   @MethodSource("clientErrorsOfGateways")
   void aDeletionWhoseResponseAGatewayHasReplacedIsFinished(ApiAnswer error) {
     fixture.step(Kind.RETAINING_VOLUME);
-    RequestSender replacing =
+    Sender replacing =
         request -> {
           ApiAnswer response = api.send(request);
           return request.method().equals("DELETE") ? error : response;
@@ -400,7 +400,7 @@ class ReplacementGatewayTest {
       boolean hasNewClaim, Kind next) {
     shop.remove(PODS, "db-0");
     fixture.step(Kind.RETAINING_VOLUME);
-    RequestSender replacing =
+    Sender replacing =
         request -> {
           ApiAnswer response = api.send(request);
           if (!request.method().equals("DELETE")) {
@@ -420,7 +420,7 @@ class ReplacementGatewayTest {
   @Test
   void aDeletionIsFinishedIfAGatewayAlsoBlocksTheReadThatWouldShowIt() {
     fixture.step(Kind.RETAINING_VOLUME);
-    RequestSender replacing =
+    Sender replacing =
         request -> {
           ApiAnswer response = api.send(request);
           boolean isDeleted = api.writes().contains("DELETE " + DATA);
@@ -435,7 +435,7 @@ class ReplacementGatewayTest {
   private void throttleTheDeletionAndItsCheck() {
     var throttled = new ApiAnswer(429, Map.of("Retry-After", List.of("1")), "Too many requests");
     var isThrottling = new AtomicBoolean();
-    RequestSender throttling =
+    Sender throttling =
         request -> {
           if (request.method().equals("DELETE")) {
             isThrottling.set(true);

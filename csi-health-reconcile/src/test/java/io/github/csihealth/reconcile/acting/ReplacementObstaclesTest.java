@@ -14,8 +14,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementEngine.Sender;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
-import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.util.ArrayList;
 import java.util.Locale;
@@ -44,7 +44,7 @@ class ReplacementObstaclesTest {
   private final Shop shop = fixture.shop;
   private final FakeShopApiServer api = fixture.api;
 
-  private RequestSender reviewingAccessWith(int code, String body) {
+  private Sender reviewingAccessWith(int code, String body) {
     return fixture.rejectingPostTo(
         "/selfsubjectaccessreviews", new ApiAnswer(code, Map.of(), body));
   }
@@ -72,7 +72,7 @@ class ReplacementObstaclesTest {
   void thePermissionToCreateIsReviewedAgainBeforeTheDeletion() {
     shop.putPod("db-0", Shop.DATABASE, DATA);
     fixture.step(Kind.RETAINING_VOLUME);
-    RequestSender denying = reviewingAccessWith(201, "{\"status\": {\"allowed\": false}}");
+    Sender denying = reviewingAccessWith(201, "{\"status\": {\"allowed\": false}}");
     var reviews = new ArrayList<String>();
     fixture.stepThrough(
         request -> {
@@ -283,7 +283,7 @@ class ReplacementObstaclesTest {
     if (isTerminating) {
       shop.terminate(PODS, rejected);
     }
-    RequestSender sender =
+    Sender sender =
         request ->
             request.path().contains(rejected + "/eviction")
                 ? FakeShopApiServer.status(429)
@@ -323,7 +323,7 @@ class ReplacementObstaclesTest {
   @Test
   void aCheckThatFailsForAnotherReasonIsNotSkipped() {
     // Pods, PVCs and PVs are under /api/, and what only the checks read is under /apis/.
-    RequestSender failingForChecks =
+    Sender failingForChecks =
         request ->
             request.path().startsWith("/apis/") ? FakeShopApiServer.status(500) : api.send(request);
     fixture.stepThrough(failingForChecks, Kind.FAILED);

@@ -8,9 +8,9 @@ import static io.github.csihealth.reconcile.fixtures.Shop.STATEFUL_SET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementEngine.Sender;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
-import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.acting.ReplacementEngineFixture.Stage;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.util.List;
@@ -53,7 +53,7 @@ class ReplacementOldVolumeTest {
         .as("advises to create the PVC")
         .isEqualTo(!hasNewClaim);
     shop.passSeconds(1);
-    RequestSender unreachable = request -> null;
+    Sender unreachable = request -> null;
     assertThat(fixture.reconcile(unreachable).kind())
         .as("after the hour, the step needs no request")
         .isEqualTo(Kind.WAITING);

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementEngine;
+import io.github.csihealth.reconcile.ReplacementEngine.Sender;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
-import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.acting.ReplacementEngineFixture.Stage;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import org.junit.jupiter.api.Tag;
@@ -81,7 +81,7 @@ class ReplacementOrderTest {
   private static void assertOnlyOneIsReplaced(
       String overtaken, String overtaker, int requestNumber, int stepsOfOvertaker) {
     var cluster = new ReplacementEngineFixture();
-    RequestSender interrupted =
+    Sender interrupted =
         cluster.runningBeforeRequest(
             requestNumber, () -> cluster.reconcileTimes(stepsOfOvertaker, overtaker, cluster.api));
     cluster.reconcileTimes(STEPS_UNTIL_REPLACED, overtaken, interrupted);

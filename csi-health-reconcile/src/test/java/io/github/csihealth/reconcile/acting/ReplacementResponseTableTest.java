@@ -11,13 +11,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Sets;
 import io.github.csihealth.reconcile.ApiAnswer;
-import io.github.csihealth.reconcile.ControllerRequest;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.reconcile.fixtures.FailedResponse;
 import io.github.csihealth.reconcile.fixtures.FailedResponse.Recurrence;
 import io.github.csihealth.reconcile.fixtures.Shop;
+import io.github.csihealth.reconcile.internal.queue.Request;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -216,7 +216,7 @@ class ReplacementResponseTableTest {
       assertThat(failures > 0).as("a request has failed").isEqualTo(isMeantToFail);
     }
 
-    private ApiAnswer send(ControllerRequest request) {
+    private ApiAnswer send(Request request) {
       String call = request.method() + " " + request.path().replaceFirst(".*/(v1|shop)/", "");
       String numbered = api.writes().size() + " " + call;
       requests.add(numbered);

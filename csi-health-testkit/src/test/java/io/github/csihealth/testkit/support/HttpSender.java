@@ -16,11 +16,16 @@ public record HttpSender(String url) implements RequestSender {
 
   @Override
   public ApiAnswer send(ControllerRequest request) throws IOException, InterruptedException {
+    return send(request.method(), request.path(), request.contentType(), request.body());
+  }
+
+  public ApiAnswer send(String method, String path, String contentType, String body)
+      throws IOException, InterruptedException {
     var response =
         HTTP.send(
-            HttpRequest.newBuilder(URI.create(url + request.path()))
-                .header("Content-Type", request.contentType())
-                .method(request.method(), HttpRequest.BodyPublishers.ofString(request.body()))
+            HttpRequest.newBuilder(URI.create(url + path))
+                .header("Content-Type", contentType)
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .build(),
             HttpResponse.BodyHandlers.ofString());
     return new ApiAnswer(response.statusCode(), response.headers().map(), response.body());

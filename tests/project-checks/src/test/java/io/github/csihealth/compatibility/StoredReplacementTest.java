@@ -12,17 +12,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.ClusterView;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.ReplacementEngine;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import io.github.csihealth.reconcile.internal.queue.Request;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.FakeCluster;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.support.HttpSender;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -320,7 +323,12 @@ class StoredReplacementTest {
     var decision = new Decision(reason, "Only the old volume has failed", Optional.empty());
     return ReplacementEngine.on(view)
         .recreatingClaims()
-        .reconcile("shop", DATA, () -> decision, new HttpSender(server.url()), now);
+        .reconcile("shop", DATA, () -> decision, this::send, now);
+  }
+
+  private ApiAnswer send(Request request) throws IOException, InterruptedException {
+    return new HttpSender(server.url())
+        .send(request.method(), request.path(), "application/json", request.body());
   }
 
   private Optional<Claim> currentClaim() {
