@@ -15,6 +15,8 @@ import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.reconcile.PodOwner;
 import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.client.LibraryCheck;
+import io.github.csihealth.runtime.internal.client.Namespaces;
 import io.github.csihealth.runtime.internal.supervision.ProbeResults;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import java.time.Duration;
@@ -78,7 +80,7 @@ public class HealthWatcher implements AutoCloseable {
   // Not private, and the class is not final, so that Spring can proxy it.
   HealthWatcher(Builder options) {
     supervisor = new Supervisor(options.logger, options.stallTimeout, options.probeTicker);
-    api = ApiCallers.supervised(options.api, supervisor);
+    api = ApiCaller.supervised(options.api, supervisor);
     clock = options.clock;
     watchesPods = options.watchesPods;
     watchesCsiNodes = options.watchesCsiNodes;
@@ -440,7 +442,7 @@ public class HealthWatcher implements AutoCloseable {
      * {@link #trustWithoutHeartbeat} can be healthy.
      */
     public Builder trustHeartbeatsIn(String... namespaces) {
-      Stream.of(namespaces).map(LeaderElection::checkNamespace).forEach(trustedNamespaces::add);
+      Stream.of(namespaces).map(Namespaces::checkName).forEach(trustedNamespaces::add);
       return this;
     }
 
@@ -504,7 +506,7 @@ public class HealthWatcher implements AutoCloseable {
      */
     public Builder inNamespaces(String... namespaces) {
       checkArgument(namespaces.length > 0, "name at least one namespace");
-      Stream.of(namespaces).map(LeaderElection::checkNamespace).forEach(this.namespaces::add);
+      Stream.of(namespaces).map(Namespaces::checkName).forEach(this.namespaces::add);
       return this;
     }
 

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNullElseGet;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.runtime.internal.client.ApiCaller;
 import io.github.csihealth.runtime.internal.client.ListWatcher;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import java.time.Duration;
@@ -46,7 +47,7 @@ public final class Informer implements AutoCloseable {
   private Informer(Builder builder) {
     Supervisor supervisor =
         requireNonNullElseGet(builder.supervisor, () -> Supervisor.of(Informer.class));
-    watcher = builder.settings.build(ApiCallers.supervised(builder.api, supervisor), supervisor);
+    watcher = builder.settings.build(ApiCaller.supervised(builder.api, supervisor), supervisor);
   }
 
   /**

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
 import com.google.errorprone.annotations.CheckReturnValue;
+import io.github.csihealth.runtime.internal.client.Namespaces;
 import io.github.csihealth.runtime.internal.election.ElectionSettings;
 import io.github.csihealth.runtime.internal.supervision.Durations;
 import java.time.Duration;
@@ -74,19 +75,11 @@ public final class LeaderElection {
    */
   public static LeaderElection in(String namespace) {
     return new LeaderElection(
-        checkNamespace(namespace),
+        Namespaces.checkName(namespace),
         /* leaseName= */ null,
         DEFAULT_LEASE_DURATION,
         DEFAULT_RENEW_DEADLINE,
         DEFAULT_RETRY_PERIOD);
-  }
-
-  static String checkNamespace(String namespace) {
-    checkArgument(
-        namespace.matches("[a-z0-9-]{1,63}"),
-        "\"%s\" is not a valid namespace: use up to 63 of a-z, 0-9 and hyphens",
-        namespace);
-    return namespace;
   }
 
   /**

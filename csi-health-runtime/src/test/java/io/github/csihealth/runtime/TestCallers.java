@@ -2,7 +2,7 @@ package io.github.csihealth.runtime;
 
 import io.github.csihealth.runtime.internal.client.ApiCaller;
 
-/** Lets the tests of internal packages use {@link ApiCallers}, which is package-private. */
+/** Creates callers that no supervisor watches. */
 public final class TestCallers {
   private TestCallers() {}
 
@@ -11,6 +11,6 @@ public final class TestCallers {
   }
 
   public static ApiCaller of(KubernetesApi api) {
-    return ApiCallers.of(api);
+    return new ApiCaller(api);
   }
 }

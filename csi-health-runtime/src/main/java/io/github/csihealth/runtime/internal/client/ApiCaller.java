@@ -7,17 +7,12 @@ import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.KubernetesApi;
 import io.github.csihealth.runtime.internal.error.ErrorResponse;
+import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.function.Function;
 
-/**
- * Calls a {@link KubernetesApi}, and turns each kind of failure into an {@link ApiException}.
- *
- * @param retryAfterReader returns an exception's {@code Retry-After} delay. It is passed in because
- *     {@code ApiException.retryAfter()} is not visible from this package
- */
-public record ApiCaller(KubernetesApi client, Function<ApiException, Duration> retryAfterReader) {
+/** Calls a {@link KubernetesApi}, and turns each kind of failure into an {@link ApiException}. */
+public record ApiCaller(KubernetesApi client) {
 
   private static final int MAX_ERROR_BYTES = 64 * 1024;
 
@@ -29,18 +24,18 @@ public record ApiCaller(KubernetesApi client, Function<ApiException, Duration> r
       "without a reason. fabric8's mock server responds like this, because it serves watches only"
           + " over WebSocket. In tests, use InMemoryApiServer from csi-health-testkit instead";
 
+  /** Returns a caller whose requests the supervisor watches. */
+  public static ApiCaller supervised(KubernetesApi api, Supervisor supervisor) {
+    return new ApiCaller(new SupervisedApi(api, supervisor));
+  }
+
   /** Returns a caller on separate connections, if the client supports that. */
   public ApiCaller withOwnConnections() {
-    return new ApiCaller(client.withOwnConnections(), retryAfterReader);
+    return new ApiCaller(client.withOwnConnections());
   }
 
   public String server() {
     return client.server();
-  }
-
-  /** Returns how long the API server asked to wait; zero if it did not. */
-  public Duration retryAfter(ApiException error) {
-    return retryAfterReader.apply(error);
   }
 
   /**

@@ -83,7 +83,7 @@ final class ResourceRequests {
       try {
         return open(query, /* pingedIdleLimit= */ options.idleLimit());
       } catch (ApiException e) {
-        Duration retryAfter = api.retryAfter(e);
+        Duration retryAfter = e.retryAfter();
         if (!isThrottled(e)
             || attempt == MAX_THROTTLED_ATTEMPTS
             || retryAfter.compareTo(MAX_THROTTLED_WAIT) > 0) {
@@ -119,7 +119,7 @@ final class ResourceRequests {
 
   /** Whether the error is a 429, or is retryable and has a Retry-After delay. */
   boolean isThrottled(ApiException error) {
-    return error.status() == 429 || (error.isRetryable() && !api.retryAfter(error).isZero());
+    return error.status() == 429 || (error.isRetryable() && !error.retryAfter().isZero());
   }
 
   /**

@@ -26,8 +26,7 @@ class ApiCallerTest {
   void aRejectedStreamThrowsWithItsRetryAfter() {
     server.failNext(1, request -> true, Fault.status(429, "Busy").withRetryAfter(7));
     assertThatThrownBy(() -> api.stream(WATCH, Duration.ofMinutes(1), Duration.ofMinutes(1)))
-        .isInstanceOfSatisfying(
-            ApiException.class, e -> assertThat(api.retryAfter(e)).hasSeconds(7));
+        .isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.retryAfter()).hasSeconds(7));
   }
 
   @Test

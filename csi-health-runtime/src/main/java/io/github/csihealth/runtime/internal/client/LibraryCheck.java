@@ -1,4 +1,4 @@
-package io.github.csihealth.runtime;
+package io.github.csihealth.runtime.internal.client;
 
 import static com.google.common.base.Preconditions.checkState;
 
@@ -6,12 +6,12 @@ import com.fasterxml.jackson.databind.cfg.PackageVersion;
 import com.google.common.collect.ImmutableMap;
 
 /** Fails fast if Guava or Jackson is too old. Otherwise a background thread would fail later. */
-final class LibraryCheck {
+public final class LibraryCheck {
   private static final int MIN_JACKSON_MINOR_VERSION = 12;
 
   private LibraryCheck() {}
 
-  static void requireGuava() {
+  public static void requireGuava() {
     try {
       // Call a method that older versions of Guava lack.
       var _ = ImmutableMap.builder().buildOrThrow();
@@ -23,7 +23,7 @@ final class LibraryCheck {
     }
   }
 
-  static void requireJackson() {
+  public static void requireJackson() {
     checkState(
         PackageVersion.VERSION.getMinorVersion() >= MIN_JACKSON_MINOR_VERSION,
         "jackson-databind %s is too old. Import com.fasterxml.jackson:jackson-bom 2.12 or later",
