@@ -7,7 +7,6 @@ import static java.util.Objects.requireNonNullElse;
 import com.google.common.base.Strings;
 import com.google.protobuf.Message;
 import io.github.csihealth.csi.RedactedText;
-import io.github.csihealth.csi.mount.MountFault;
 import io.grpc.CallOptions;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -40,7 +39,7 @@ final class DriverClient {
    * because the driver may be mounting the path.
    */
   private static final List<String> SIGNS_OF_NO_MOUNT =
-      List.of(MountFault.MISSING.reason(), "the driver reports only unknown conditions for volume");
+      List.of("MountMissing", "the driver reports only unknown conditions for volume");
 
   private final DriverConformance options;
   private final Map<String, String> secrets;
