@@ -9,17 +9,13 @@ import static org.junit.jupiter.api.Named.named;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.reconcile.Decision;
-import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.runtime.internal.client.ApiPaths;
 import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Named;
@@ -49,7 +45,6 @@ class LongestDurationTest {
         named("CsiSource.withPerVolumeInterval", LongestDurationTest::perVolumeInterval),
         named("LeaderElection.withTiming", LongestDurationTest::electionTiming),
         named("OkHttp.api", LongestDurationTest::clientTimeouts),
-        named("HealthWatcher.Builder.settleTime, mayReplace", LongestDurationTest::watcher),
         named("Informer.isWatched", LongestDurationTest::informer));
   }
 
@@ -115,19 +110,6 @@ class LongestDurationTest {
   private void clientTimeouts() {
     fixture.setApi(OkHttp.api(new okhttp3.OkHttpClient(), server.url(), FOREVER, FOREVER));
     startAndAssertMonitorWorks();
-  }
-
-  private void watcher() throws Exception {
-    server.setHealth("shop", "data", Instant.now(), OFFLINE);
-    try (var watcher = HealthWatcher.builder(api).settleTime(FOREVER).logger(log).start()) {
-      var policy = ReplacementPolicy.after(FOREVER, Set.of(INACCESSIBLE));
-      assertThat(watcher.mayReplace("shop", "data", policy).reason())
-          .isEqualTo(Decision.Reason.TOO_EARLY);
-
-      fixture.deleteClaim("data");
-      eventually("it is gone", () -> watcher.claim("shop", "data").isEmpty());
-      assertThat(log.lines()).isEmpty();
-    }
   }
 
   private void informer() throws Exception {

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.csihealth.runtime.FaultInjector.Callback;
 import io.github.csihealth.runtime.FaultInjector.Kind;
 import io.github.csihealth.runtime.FaultInjector.Place;
-import io.github.csihealth.runtime.testing.Gateway;
 import io.github.csihealth.runtime.testing.Leases;
 import io.github.csihealth.runtime.testing.ManualTicker;
 import io.github.csihealth.testkit.apiserver.Fault;
@@ -25,7 +24,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How long the probes of a monitor and a watcher tolerate each problem. */
+/** How long the probes of a monitor tolerate each problem. */
 @Timeout(600)
 @Execution(ExecutionMode.CONCURRENT)
 class ProbeTimingTest {
@@ -53,12 +52,6 @@ class ProbeTimingTest {
         .logger(faults.logger());
   }
 
-  private HealthWatcher.Builder watcher() {
-    return HealthWatcher.builder(Clients.plain(server.url()))
-        .probeTicker(ticker)
-        .logger(faults.logger());
-  }
-
   private HealthMonitor startReady(HealthMonitor.Builder builder) {
     HealthMonitor monitor = builder.start();
     closers.add(monitor::close);
@@ -70,12 +63,6 @@ class ProbeTimingTest {
     HealthMonitor leader = startReady(builder);
     eventually("it polls", () -> faults.log().has("with a poll every"));
     return leader;
-  }
-
-  private HealthWatcher start(HealthWatcher.Builder builder) throws Exception {
-    HealthWatcher watcher = builder.start();
-    closers.add(watcher::close);
-    return watcher;
   }
 
   /** Ends the watch of a resource, and fails each further list and watch of it. */
@@ -162,69 +149,5 @@ class ProbeTimingTest {
 
     passSeconds(1);
     eventually("it is ready", () -> leader.readiness().isOk());
-  }
-
-  @Test
-  void aWatcherStaysReadyForThirtySecondsWithoutAWatch() throws Exception {
-    server.boundClaim("shop", "data", "csi.vendor.com", "vol-1");
-    server.runPod("shop", "db", "node-1", "data");
-    HealthWatcher watcher = start(watcher());
-    breakWatchOf("persistentvolumeclaims");
-
-    passSeconds(29);
-    assertThat(watcher.readiness().isOk()).isTrue();
-    assertThat(conditionReason(watcher)).isNotEqualTo("WatchDown");
-
-    passSeconds(1);
-    assertThat(watcher.readiness().message()).isEqualTo("waiting to re-establish the watches");
-    assertThat(conditionReason(watcher)).isEqualTo("WatchDown");
-  }
-
-  private static String conditionReason(HealthWatcher watcher) {
-    return watcher
-        .ofPods("shop", "")
-        .toCondition("StorageHealthy", /* generation= */ 1, /* previous= */ null)
-        .reason();
-  }
-
-  @Test
-  void aWatcherStaysLiveForAnHourOfAnOutage() throws Exception {
-    HealthWatcher watcher = start(watcher().stallTimeout(NEVER));
-    breakWatchOf("persistentvolumeclaims");
-
-    passSeconds(3599);
-    assertThat(watcher.liveness().isOk()).isTrue();
-
-    passSeconds(1);
-    assertThat(watcher.liveness().message()).contains("cannot be watched");
-  }
-
-  @Test
-  void aWatcherStaysLiveForTwoMinutesOfAStall() throws Exception {
-    HealthWatcher watcher = start(watcher());
-    faults.inject(Place.CLAIM_LISTENER, Kind.HANG);
-    watcher.onClaimChange(claim -> faults.reach(Callback.CLAIM_LISTENER));
-    server.boundClaim("shop", "data", "csi.vendor.com", "vol-1");
-    faults.awaitHit();
-
-    passSeconds(119);
-    assertThat(watcher.liveness().isOk()).isTrue();
-
-    passSeconds(2); // A stall must exceed its timeout, so 120 s are not enough.
-    assertThat(watcher.liveness().message()).contains("a listener of the health watcher");
-  }
-
-  @Test
-  void aWatcherWhoseWatchesOpenOnlyToFailStaysLiveOnlyForItsStallTimeout() throws Exception {
-    var gateway = new Gateway(server.url());
-    String error = "{\"type\": \"ERROR\", \"object\": {\"code\": 500, \"message\": \"no\"}}";
-    gateway.respondTo(Gateway.INFORMER_WATCHES, 200, error);
-    HealthWatcher watcher =
-        start(
-            HealthWatcher.builder(gateway)
-                .logger(faults.logger())
-                .stallTimeout(Duration.ofSeconds(1)));
-    eventually(
-        "it says so", () -> watcher.liveness().message().contains("watched: 500 no [GET /api"));
   }
 }

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
-import io.github.csihealth.reconcile.Plan;
 import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.reconcile.fixtures.Pvcs;
@@ -107,12 +106,5 @@ class LongestDurationTest {
     replacement.setDecision(waitForever);
     // Once a replacement has begun, its deadline of ten minutes caps the wait.
     assertThat(replacement.step(DATA, Kind.WAITING).checkAgain()).contains(Duration.ofMinutes(10));
-  }
-
-  @Test
-  void aPlanWaitsForever() {
-    var plan = new Plan(Optional.empty(), Optional.of(FOREVER), Optional.empty(), Plan.Reason.BUSY);
-    assertThat(plan.sendInline(write -> FakeShopApiServer.status(500)).lookAgain())
-        .contains(FOREVER);
   }
 }

@@ -19,8 +19,8 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
 import io.github.csihealth.reconcile.fixtures.FakeApiServer;
+import io.github.csihealth.reconcile.fixtures.QuotedJson;
 import io.github.csihealth.reconcile.fixtures.Reachable;
-import io.github.csihealth.reconcile.fixtures.Shop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -271,7 +271,7 @@ class ControllerEventsTest {
     assertThat(events.get(0).path("metadata").has("annotations")).isFalse();
     assertThat(events.get(0).path("involvedObject"))
         .isEqualTo(
-            Shop.json(
+            QuotedJson.parse(
                 "{'apiVersion': 'v1', 'kind': 'PersistentVolumeClaim', 'namespace': 'shop', 'name': 'data', 'uid': '%s'}",
                 fixture.api.claim("data").uid()));
   }
@@ -291,7 +291,7 @@ class ControllerEventsTest {
     // This is one condition, with the reason A and a message that contains ", Degraded/B".
     fixture.reportAndSettle("data", degraded("A:first, Degraded/B: second"));
     assertThat(fixture.api.eventsOf("data").get(0).at("/metadata/annotations"))
-        .isEqualTo(Shop.json("{'csihealth.github.io/conditions': 'Degraded/A'}"));
+        .isEqualTo(QuotedJson.parse("{'csihealth.github.io/conditions': 'Degraded/A'}"));
   }
 
   @Test

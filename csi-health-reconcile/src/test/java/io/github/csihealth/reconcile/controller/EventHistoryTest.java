@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
 import io.github.csihealth.reconcile.fixtures.FakeApiServer;
-import io.github.csihealth.reconcile.fixtures.Shop;
+import io.github.csihealth.reconcile.fixtures.QuotedJson;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -38,7 +38,10 @@ class EventHistoryTest {
 
   /** Changes the first Event of the PVC. The values fill each %s of the patch. */
   private void forgeEvent(String patch, Object... values) {
-    fixture.api.events().forge(fixture.api.eventsOf("data").get(0), Shop.json(patch, values));
+    fixture
+        .api
+        .events()
+        .forge(fixture.api.eventsOf("data").get(0), QuotedJson.parse(patch, values));
   }
 
   @Test

@@ -33,8 +33,8 @@ import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.NodeHealthController;
 import io.github.csihealth.reconcile.fixtures.FakeApiServer;
 import io.github.csihealth.reconcile.fixtures.NodeControllerFixture;
+import io.github.csihealth.reconcile.fixtures.QuotedJson;
 import io.github.csihealth.reconcile.fixtures.Reachable;
-import io.github.csihealth.reconcile.fixtures.Shop;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -436,7 +436,7 @@ class NodeHealthControllerTest {
     assertThatThrownBy(() -> fixture.report("web", "typo", Map.of("mount", SLOW)))
         .hasMessageContaining("typo");
     for (String metadata : List.of("{'uid': 'u'}", "{'resourceVersion': '1'}")) {
-      JsonNode object = Shop.json("{'metadata': %s}", metadata);
+      JsonNode object = QuotedJson.parse("{'metadata': %s}", metadata);
       assertThatThrownBy(() -> fixture.controller().observePod(object))
           .hasMessageContaining("missing");
       assertThatThrownBy(() -> fixture.controller().observeCsiNode(object))

@@ -4,14 +4,11 @@ import static io.github.csihealth.testkit.arbitraries.Distributions.requirePerce
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.Claim;
-import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.reconcile.ConditionAges;
 import io.github.csihealth.reconcile.HealthChange;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.support.TryTimeout;
-import java.time.Instant;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
@@ -34,20 +31,6 @@ class TestClusterTest {
     for (TestCluster.Node node : cluster.nodes()) {
       assertThat(node.csiNode().problems()).isEmpty();
       assertThat(node.csiNode().drivers()).hasSize(2).contains(cluster.driver());
-    }
-  }
-
-  @Property
-  void conditionAgesTakesTheStoredTimeUnlessItIsInTheFuture(@ForAll TestCluster cluster) {
-    for (TestCluster.Volume volume : cluster.volumes()) {
-      Claim claim = volume.claim();
-      var ages = new ConditionAges();
-      ages.observe(claim, cluster.now());
-      for (VolumeHealthCondition condition : claim.health().conditions()) {
-        Instant stored = claim.health().lastTransitionTime();
-        assertThat(ages.since(claim, condition.status()))
-            .contains(stored.isAfter(cluster.now()) ? cluster.now() : stored);
-      }
     }
   }
 

@@ -1,20 +1,14 @@
 package io.github.csihealth.testkit.junit;
 
-import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
-import io.github.csihealth.model.Claim;
-import io.github.csihealth.model.VolumeHealthCondition;
-import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.reconcile.ConditionAges;
 import io.github.csihealth.testkit.ManualClock;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -110,33 +104,6 @@ class CsiHealthExtensionTest {
       server.boundClaim("shop", "data", "disk.example.com", "vol-1");
       assertThat(server.get("persistentvolumeclaims", "shop", "data").orElseThrow())
           .contains("2026-01-01T01:00:00Z");
-    }
-  }
-
-  @Test
-  void aVolumeCanHaveFailedBeforeTheStart() {
-    assertThat(runAndCountPassedTests(WithHistory.class)).isEqualTo(1);
-  }
-
-  @ExtendWith(CsiHealthExtension.class)
-  static class WithHistory {
-
-    @Test
-    void test(InMemoryApiServer server, ManualClock clock) {
-      Instant failure = clock.instant().minus(Duration.ofMinutes(10));
-      var failed = new VolumeHealthCondition(INACCESSIBLE, "DiskFailure", "");
-      server.boundClaim("shop", "data", "disk.example.com", "vol-1");
-      Claim claim =
-          Claim.parse(
-              server.patchStatus(
-                  "persistentvolumeclaims",
-                  "shop",
-                  "data",
-                  "{\"status\": {\"healthStatus\": %s}}"
-                      .formatted(new VolumeHealthStatus(List.of(failed), failure).toJson())));
-      var ages = new ConditionAges();
-      ages.observe(claim, clock.instant());
-      assertThat(ages.since(claim, INACCESSIBLE)).contains(failure);
     }
   }
 

@@ -1,4 +1,4 @@
-package io.github.csihealth.callers;
+package io.github.csihealth.runtime;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;

@@ -1,4 +1,4 @@
-package io.github.csihealth.reconcile.acting;
+package io.github.csihealth.reconcile;
 
 import static io.github.csihealth.reconcile.Freshness.FRESH;
 import static io.github.csihealth.reconcile.Freshness.NO_HEARTBEAT;
@@ -21,8 +21,6 @@ import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.model.VolumeMode;
-import io.github.csihealth.reconcile.Freshness;
-import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
 import io.github.csihealth.reconcile.fixtures.FakeApiServer;
 import java.time.Duration;
