@@ -4,10 +4,10 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.github.csihealth.reconcile.Decision;
-import io.github.csihealth.reconcile.ReplacementStep;
+import io.github.csihealth.operator.Decision;
+import io.github.csihealth.operator.HealthWatcher;
+import io.github.csihealth.operator.ReplacementStep;
 import io.github.csihealth.runtime.Fabric8;
-import io.github.csihealth.runtime.HealthWatcher;
 import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
@@ -55,9 +55,11 @@ public class DatabaseReconciler implements Reconciler<Database> {
   private static void start(String[] args) throws Exception {
     String namespace = System.getenv().getOrDefault("WATCH_NAMESPACE", "");
     boolean watchesOneNamespace = !namespace.isBlank();
-    var operator = new Operator(options -> options
-        .withCloseClientOnStop(false) // The watcher uses the client until the JVM exits.
-        .withReconciliationTerminationTimeout(Duration.ofSeconds(10)));
+    var operator =
+        new Operator(options ->
+            options
+                .withCloseClientOnStop(false) // The watcher uses the client until the JVM exits.
+                .withReconciliationTerminationTimeout(Duration.ofSeconds(10)));
     var client = operator.getKubernetesClient();
     var watcher = HealthWatcher.builder(Fabric8.api(client)).podSelector(Manifests.LABEL);
     if (watchesOneNamespace) {
@@ -134,7 +136,10 @@ public class DatabaseReconciler implements Reconciler<Database> {
         return Optional.empty(); // The Service moves only once.
       }
       if (!health.hasHealthyStandby(database)) {
-        warn(database, "FailoverBlocked", "The storage of " + standby + " is not known to be healthy");
+        warn(
+            database,
+            "FailoverBlocked",
+            "The storage of " + standby + " is not known to be healthy");
         return Optional.empty();
       }
       if (decision.isSafe()) {

@@ -3,12 +3,12 @@ package example;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 
 import io.fabric8.kubernetes.api.model.Condition;
-import io.github.csihealth.reconcile.Decision;
-import io.github.csihealth.reconcile.ReplacementPolicy;
-import io.github.csihealth.reconcile.ReplacementStep;
+import io.github.csihealth.operator.Decision;
+import io.github.csihealth.operator.HealthWatcher;
+import io.github.csihealth.operator.ReplacementPolicy;
+import io.github.csihealth.operator.ReplacementStep;
+import io.github.csihealth.operator.VolumeReplacer;
 import io.github.csihealth.runtime.Fabric8;
-import io.github.csihealth.runtime.HealthWatcher;
-import io.github.csihealth.runtime.VolumeReplacer;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.inbound.SimpleInboundEventSource;
 import java.time.Duration;

@@ -10,8 +10,8 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.operator.HealthWatcher;
 import io.github.csihealth.runtime.Fabric8;
-import io.github.csihealth.runtime.HealthWatcher;
 import io.github.csihealth.testkit.ManualClock;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.FakeCluster;
@@ -46,7 +46,10 @@ class FailoverTest {
     server.runPod("shop", "spare", "node-2", "data-spare");
     server.labelPod("shop", "spare", Map.of(Manifests.LABEL, "spare"));
     monitor = cluster.bindNewClaims().readyNewPods().monitor();
-    client = new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(server.kubeconfig())).build();
+    client =
+        new KubernetesClientBuilder()
+            .withConfig(Config.fromKubeconfig(server.kubeconfig()))
+            .build();
     watcher =
         HealthWatcher.builder(Fabric8.api(client))
             .trustHeartbeatsIn(FakeCluster.MONITOR_NAMESPACE)
@@ -123,7 +126,8 @@ class FailoverTest {
 
   @Test
   void theReplacementWaitsForTheFailover(InMemoryApiServer server) throws Exception {
-    server.failNext(99, ApiRequest.matching("update", "services", ""), Fault.status(403, "Forbidden"));
+    server.failNext(
+        99, ApiRequest.matching("update", "services", ""), Fault.status(403, "Forbidden"));
     monitor.report("shop", "data-db", INACCESSIBLE, "DiskFailure");
     assertThat(servedAfterMinutes(8)).isEqualTo("db");
     assertThat(server).hasEvent("shop", "db", "FailoverBlocked").hasDeletedNothing();

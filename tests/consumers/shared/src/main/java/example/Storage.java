@@ -4,12 +4,12 @@ import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.reconcile.Decision;
-import io.github.csihealth.reconcile.ReplacementPolicy;
+import io.github.csihealth.operator.Decision;
+import io.github.csihealth.operator.HealthWatcher;
+import io.github.csihealth.operator.ReplacementPolicy;
+import io.github.csihealth.operator.VolumeReplacer;
 import io.github.csihealth.runtime.HealthMonitor;
-import io.github.csihealth.runtime.HealthWatcher;
 import io.github.csihealth.runtime.KubernetesApi;
-import io.github.csihealth.runtime.VolumeReplacer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Lists and watches one Kubernetes resource, and passes the objects to callbacks as JSON. It parses
  * each object once, and caches only its identity and resource version.
  *
- * <p>{@link HealthMonitor} and {@link HealthWatcher} run their own informers. You need this class
+ * <p>{@link HealthMonitor} and {@code HealthWatcher} run their own informers. You need this class
  * only to feed a controller yourself; see {@link Dispatcher} for an example.
  *
  * <p>Callbacks run in order on the informer's thread, and may block it. Exceptions that they throw

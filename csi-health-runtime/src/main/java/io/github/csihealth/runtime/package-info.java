@@ -8,8 +8,8 @@
  *   <li>To poll a storage system or a CSI driver, and write its health to PersistentVolumeClaims
  *       (PVCs), use {@link io.github.csihealth.runtime.HealthMonitor}.
  *   <li>To show the storage health of pods in an operator, use {@link
- *       io.github.csihealth.runtime.HealthWatcher}.
- *   <li>To replace a failed volume, use {@link io.github.csihealth.runtime.VolumeReplacer}.
+ *       io.github.csihealth.operator.HealthWatcher}.
+ *   <li>To replace a failed volume, use {@link io.github.csihealth.operator.VolumeReplacer}.
  *   <li>To pass in your Kubernetes client, use {@link io.github.csihealth.runtime.Fabric8} or
  *       {@link io.github.csihealth.runtime.OfficialClient}.
  *   <li>To expose a monitor's metrics through Micrometer, use {@link
@@ -65,10 +65,10 @@
  *
  * <ul>
  *   <li>If you must replace volumes with your own I/O, feed a {@link
- *       io.github.csihealth.reconcile.ClusterView} and run a {@link
- *       io.github.csihealth.reconcile.ReplacementEngine}.
+ *       io.github.csihealth.operator.ClusterView} and run a {@link
+ *       io.github.csihealth.operator.ReplacementEngine}.
  *   <li>If you only need to know how long a condition has lasted, use {@link
- *       io.github.csihealth.reconcile.ConditionAges}.
+ *       io.github.csihealth.operator.ConditionAges}.
  * </ul>
  *
  * <p>An interval or a timeout of more than 68 years counts as 68 years.

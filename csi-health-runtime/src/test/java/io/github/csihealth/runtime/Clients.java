@@ -20,14 +20,14 @@ import java.util.ServiceLoader;
 public final class Clients {
   private static final Duration NEVER = Duration.ofDays(1);
 
-  enum Kind {
+  public enum Kind {
     FABRIC8_DEFAULT,
     FABRIC8_JDK,
     FABRIC8_OKHTTP,
     OFFICIAL
   }
 
-  record Client(KubernetesApi api, Runnable closer) implements AutoCloseable {
+  public record Client(KubernetesApi api, Runnable closer) implements AutoCloseable {
     @Override
     public void close() {
       closer.run();
@@ -36,7 +36,7 @@ public final class Clients {
 
   private Clients() {}
 
-  static Client open(Kind kind, String kubeconfig) throws IOException {
+  public static Client open(Kind kind, String kubeconfig) throws IOException {
     if (kind != Kind.OFFICIAL) {
       return open(kind, Config.fromKubeconfig(kubeconfig));
     }
@@ -44,7 +44,7 @@ public final class Clients {
     return new Client(OfficialClient.api(ClientBuilder.kubeconfig(config).build()), () -> {});
   }
 
-  static Client open(Kind kind, Config config) {
+  public static Client open(Kind kind, Config config) {
     return switch (kind) {
       case FABRIC8_DEFAULT -> of(fabric8(config, vertx()));
       case FABRIC8_JDK -> of(fabric8(config, new JdkHttpClientFactory()));

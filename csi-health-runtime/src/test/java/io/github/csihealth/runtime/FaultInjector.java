@@ -13,15 +13,15 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Makes a user's code throw or hang at one place. The test's callbacks call {@link #reach}. */
-final class FaultInjector {
-  enum Kind {
+public final class FaultInjector {
+  public enum Kind {
     EXCEPTION,
     ERROR,
     HANG
   }
 
   /** The code that a user passes to the runtime. */
-  enum Callback {
+  public enum Callback {
     SOURCE,
     CHANNEL,
     CLIENT,
@@ -34,7 +34,7 @@ final class FaultInjector {
   }
 
   /** A callback, and the runtime's thread that calls it. */
-  enum Place {
+  public enum Place {
     SOURCE(Callback.SOURCE, "source"),
     CHANNEL_ON_MONITOR_THREAD(Callback.CHANNEL, "monitor"),
     CLIENT_IN_WRITE(Callback.CLIENT, "sender"),
@@ -75,35 +75,35 @@ final class FaultInjector {
   private volatile String hangingLine;
 
   /** A fault that throws does so once. A hang ignores interrupts, and lasts until the repair. */
-  void inject(Place place, Kind kind) {
+  public void inject(Place place, Kind kind) {
     hits.set(0);
     fault = new Fault(place, kind);
   }
 
   /** Hangs the logger until the repair, in each line that contains this text. */
-  void hangLoggerAt(String text) {
+  public void hangLoggerAt(String text) {
     hits.set(0);
     hangingLine = text;
   }
 
   /** How often the latest fault was reached. */
-  int hits() {
+  public int hits() {
     return hits.get();
   }
 
-  void awaitHit() {
+  public void awaitHit() {
     eventually("the fault is reached", () -> hits() > 0);
   }
 
   /** Removes the faults, and ends all hangs for good. */
-  void repair() {
+  public void repair() {
     fault = null;
     hangingLine = null;
     repaired.countDown();
   }
 
   /** Throws or hangs if a fault is injected for this callback on the current thread. */
-  void reach(Callback callback) {
+  public void reach(Callback callback) {
     Fault current = fault;
     if (current == null || !current.place.isReachedBy(callback)) {
       return;
@@ -119,17 +119,17 @@ final class FaultInjector {
     }
   }
 
-  void hangUntilRepair() {
+  public void hangUntilRepair() {
     Uninterruptibles.awaitUninterruptibly(repaired);
   }
 
   /** The lines of all levels that got through {@link #logger}. */
-  RecordingLogger log() {
+  public RecordingLogger log() {
     return log;
   }
 
   /** Returns a logger that the faults apply to. */
-  System.Logger logger() {
+  public System.Logger logger() {
     return new System.Logger() {
       @Override
       public String getName() {
@@ -165,7 +165,7 @@ final class FaultInjector {
   }
 
   /** Returns a client that the faults apply to. */
-  KubernetesApi client(KubernetesApi api) {
+  public KubernetesApi client(KubernetesApi api) {
     return new StreamInterceptor(api) {
       @Override
       public ApiAnswer send(String method, String path, String type, String body)

@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.util.Map;
 
 /** Forwards requests, and lets a test open the streams of lists and watches. */
-class StreamInterceptor implements KubernetesApi {
-  interface Streams {
+public class StreamInterceptor implements KubernetesApi {
+  public interface Streams {
     StreamingResponse open(String path) throws IOException, InterruptedException;
   }
 
@@ -18,39 +18,39 @@ class StreamInterceptor implements KubernetesApi {
   private final Streams streams;
 
   /** For a subclass, which overrides what it does not want to forward. */
-  StreamInterceptor(KubernetesApi api) {
+  public StreamInterceptor(KubernetesApi api) {
     this(api, api::stream);
   }
 
-  StreamInterceptor(KubernetesApi api, Streams streams) {
+  public StreamInterceptor(KubernetesApi api, Streams streams) {
     this.api = api;
     this.streams = streams;
   }
 
   /** Returns a client for a test that makes up all lists and watches, and sends nothing else. */
-  static KubernetesApi withoutServer(Streams streams) {
+  public static KubernetesApi withoutServer(Streams streams) {
     return new StreamInterceptor(Clients.plain("http://127.0.0.1"), streams);
   }
 
-  static StreamingResponse response(int status, String body) {
+  public static StreamingResponse response(int status, String body) {
     var stream = new ByteArrayInputStream(body.getBytes(UTF_8));
     return new StreamingResponse(
         status, Map.of(), stream, /* abort= */ () -> {}, /* isPinged= */ false);
   }
 
-  static boolean isWatch(String path) {
+  public static boolean isWatch(String path) {
     return path.contains("watch=true");
   }
 
   /**
    * Whether an informer opens this watch. The trial watch of a permission check has no bookmarks.
    */
-  static boolean isInformerWatch(String path) {
+  public static boolean isInformerWatch(String path) {
     return path.contains("allowWatchBookmarks");
   }
 
   /** Returns a client whose watches may be silent for at least five minutes. */
-  static KubernetesApi pinged(KubernetesApi api) {
+  public static KubernetesApi pinged(KubernetesApi api) {
     return new StreamInterceptor(
         api,
         path -> {

@@ -1,12 +1,12 @@
 package example;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.github.csihealth.reconcile.ReplacementPolicy;
+import io.github.csihealth.operator.HealthWatcher;
+import io.github.csihealth.operator.ReplacementPolicy;
+import io.github.csihealth.operator.VolumeReplacer;
 import io.github.csihealth.runtime.Fabric8;
 import io.github.csihealth.runtime.HealthMonitor;
-import io.github.csihealth.runtime.HealthWatcher;
 import io.github.csihealth.runtime.MonitorException;
-import io.github.csihealth.runtime.VolumeReplacer;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;

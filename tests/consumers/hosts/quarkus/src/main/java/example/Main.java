@@ -1,7 +1,7 @@
 package example;
 
-import io.github.csihealth.reconcile.ReplacementPolicy;
-import io.github.csihealth.runtime.VolumeReplacer;
+import io.github.csihealth.operator.ReplacementPolicy;
+import io.github.csihealth.operator.VolumeReplacer;
 import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.api.config.BaseConfigurationService;
 import io.quarkus.runtime.QuarkusApplication;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.github.csihealth.csi.HealthPoller;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
-import io.github.csihealth.reconcile.Decision;
-import io.github.csihealth.reconcile.ReplacementPolicy;
-import io.github.csihealth.runtime.VolumeReplacer;
+import io.github.csihealth.operator.Decision;
+import io.github.csihealth.operator.ReplacementPolicy;
+import io.github.csihealth.operator.VolumeReplacer;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.quarkus.test.common.QuarkusTestResource;

@@ -1,10 +1,10 @@
 package example;
 
-import io.github.csihealth.reconcile.ReplacementPolicy;
+import io.github.csihealth.operator.HealthWatcher;
+import io.github.csihealth.operator.ReplacementPolicy;
+import io.github.csihealth.operator.VolumeReplacer;
 import io.github.csihealth.runtime.HealthMonitor;
-import io.github.csihealth.runtime.HealthWatcher;
 import io.github.csihealth.runtime.OfficialClient;
-import io.github.csihealth.runtime.VolumeReplacer;
 import io.kubernetes.client.openapi.ApiClient;
 import io.kubernetes.client.openapi.apis.CoreV1Api;
 import io.kubernetes.client.util.Config;

@@ -4,10 +4,10 @@ import static com.google.common.base.Preconditions.checkState;
 import static io.github.csihealth.benchmarks.BenchmarkCluster.NAMESPACE;
 
 import com.google.common.math.Quantiles;
-import io.github.csihealth.reconcile.Decision;
-import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.operator.Decision;
+import io.github.csihealth.operator.Decision.Reason;
+import io.github.csihealth.operator.HealthWatcher;
 import io.github.csihealth.runtime.Fabric8;
-import io.github.csihealth.runtime.HealthWatcher;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.time.Duration;
 import java.time.Instant;

@@ -19,35 +19,35 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Runs a controller against an API server, from half a minute after a release stored something. */
-final class ControllerFixture implements AutoCloseable {
+public final class ControllerFixture implements AutoCloseable {
   /** How often a controller renews a Warning while its fault lasts. */
-  static final Duration WARNING_RENEWAL = Duration.ofMinutes(25);
+  public static final Duration WARNING_RENEWAL = Duration.ofMinutes(25);
 
   private final InMemoryApiServer server = InMemoryApiServer.start();
   private final List<String> writes = new ArrayList<>();
   private Instant now = STORED_AT.plusSeconds(30);
 
-  InMemoryApiServer server() {
+  public InMemoryApiServer server() {
     return server;
   }
 
   /** The requests other than GET that controllers have sent. */
-  List<String> writes() {
+  public List<String> writes() {
     return List.copyOf(writes);
   }
 
-  Instant now() {
+  public Instant now() {
     return now;
   }
 
-  void advance(Duration time) {
+  public void advance(Duration time) {
     now = now.plus(time);
   }
 
   /**
    * Creates shop/orders with the UID uid-1, shows it to a new controller, and sends what is due.
    */
-  ClaimHealthController startWithPvc(ClaimHealthController.Builder options) {
+  public ClaimHealthController startWithPvc(ClaimHealthController.Builder options) {
     ClaimHealthController controller = options.build();
     controller.observe(Claim.parse(server.create(claim("uid-1", /* resourceVersion= */ ""))));
     controller.observe(PersistentVolume.parse(server.create(volume("uid-1"))));
@@ -56,7 +56,7 @@ final class ControllerFixture implements AutoCloseable {
   }
 
   /** Advances the time, and sends the requests that are due then. */
-  void sendAfter(Duration time, HealthController controller) {
+  public void sendAfter(Duration time, HealthController controller) {
     advance(time);
     controller.sendDue(this::send, () -> now);
   }
@@ -69,7 +69,7 @@ final class ControllerFixture implements AutoCloseable {
   }
 
   /** The reason and the count of each Event, as in "VolumeHealthAbnormal 2". */
-  List<String> eventCounts() {
+  public List<String> eventCounts() {
     return server.list("events").stream()
         .map(ShopObjects::json)
         .map(event -> event.path("reason").asText() + " " + event.path("count"))

@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.time.Instant;
 
 /** The PVC shop/orders and its PV, which the stored formats are about. */
-final class ShopObjects {
-  static final String DRIVER = "disk.csi.example.com";
+public final class ShopObjects {
+  public static final String DRIVER = "disk.csi.example.com";
 
   /** When a release stored the fixtures. */
-  static final Instant STORED_AT = Instant.parse("2026-01-02T03:04:05Z");
+  public static final Instant STORED_AT = Instant.parse("2026-01-02T03:04:05Z");
 
   private static final String CLAIM =
       """
@@ -35,12 +35,12 @@ final class ShopObjects {
 
   private ShopObjects() {}
 
-  static String claim(String uid, String resourceVersion) {
+  public static String claim(String uid, String resourceVersion) {
     return CLAIM.formatted(uid, resourceVersion);
   }
 
   /** The PVC with the UID uid-1, which is inaccessible. */
-  static String failedClaim(String resourceVersion, Instant since) {
+  public static String failedClaim(String resourceVersion, Instant since) {
     String failure =
         """
         "phase": "Bound", "healthStatus": {"lastTransitionTime": "%s",
@@ -50,16 +50,16 @@ final class ShopObjects {
         .replace("\"phase\": \"Bound\"", failure.formatted(since));
   }
 
-  static String volume(String claimUid) {
+  public static String volume(String claimUid) {
     return VOLUME.formatted(claimUid);
   }
 
   /** Turns the PVC into shop/media, or the PV into that of shop/media. */
-  static String ofOtherVolume(String object) {
+  public static String ofOtherVolume(String object) {
     return object.replace("orders", "media").replace("pv-1", "pv-2").replace("vol-1", "vol-2");
   }
 
-  static JsonNode json(String text) {
+  public static JsonNode json(String text) {
     try {
       return new JsonMapper().readTree(text);
     } catch (IOException e) {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.operator.StoredReplacementTest;
 import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;

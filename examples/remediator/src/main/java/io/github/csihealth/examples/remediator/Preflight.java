@@ -1,10 +1,10 @@
 package io.github.csihealth.examples.remediator;
 
 import io.github.csihealth.model.Claim;
-import io.github.csihealth.reconcile.Decision;
-import io.github.csihealth.reconcile.Decision.Reason;
-import io.github.csihealth.reconcile.ReplacementPolicy;
-import io.github.csihealth.runtime.HealthWatcher;
+import io.github.csihealth.operator.Decision;
+import io.github.csihealth.operator.Decision.Reason;
+import io.github.csihealth.operator.HealthWatcher;
+import io.github.csihealth.operator.ReplacementPolicy;
 import java.time.Duration;
 import java.util.Optional;
 

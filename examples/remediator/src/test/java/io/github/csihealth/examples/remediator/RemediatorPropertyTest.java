@@ -2,9 +2,9 @@ package io.github.csihealth.examples.remediator;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.model.Claim;
-import io.github.csihealth.reconcile.Decision;
-import io.github.csihealth.reconcile.Decision.Reason;
-import io.github.csihealth.runtime.HealthWatcher;
+import io.github.csihealth.operator.Decision;
+import io.github.csihealth.operator.Decision.Reason;
+import io.github.csihealth.operator.HealthWatcher;
 import io.github.csihealth.testkit.support.StorageAccidents;
 import java.time.Duration;
 import java.util.Optional;

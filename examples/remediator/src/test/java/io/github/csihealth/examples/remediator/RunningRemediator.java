@@ -1,8 +1,8 @@
 package io.github.csihealth.examples.remediator;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.github.csihealth.operator.HealthWatcher;
 import io.github.csihealth.runtime.ApiException;
-import io.github.csihealth.runtime.HealthWatcher;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.javaoperatorsdk.operator.Operator;
 import java.time.Duration;

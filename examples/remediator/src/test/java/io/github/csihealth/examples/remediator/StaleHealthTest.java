@@ -8,8 +8,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.reconcile.Decision;
-import io.github.csihealth.runtime.VolumeReplacer;
+import io.github.csihealth.operator.Decision;
+import io.github.csihealth.operator.VolumeReplacer;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;

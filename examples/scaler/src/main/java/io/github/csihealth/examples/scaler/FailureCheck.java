@@ -5,9 +5,9 @@ import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.reconcile.Decision;
-import io.github.csihealth.reconcile.Decision.Reason;
-import io.github.csihealth.runtime.HealthWatcher;
+import io.github.csihealth.operator.Decision;
+import io.github.csihealth.operator.Decision.Reason;
+import io.github.csihealth.operator.HealthWatcher;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -3,8 +3,8 @@ package io.github.csihealth.examples.scaler;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.github.csihealth.operator.HealthWatcher;
 import io.github.csihealth.runtime.Fabric8;
-import io.github.csihealth.runtime.HealthWatcher;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;

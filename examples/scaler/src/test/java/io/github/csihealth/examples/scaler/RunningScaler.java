@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.github.csihealth.runtime.HealthWatcher;
+import io.github.csihealth.operator.HealthWatcher;
 import io.github.csihealth.testkit.ManualClock;
 import java.time.Duration;
 import java.util.concurrent.Future;

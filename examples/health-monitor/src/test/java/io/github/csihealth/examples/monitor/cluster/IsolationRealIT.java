@@ -13,7 +13,7 @@ import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.model.WorkloadHealth;
-import io.github.csihealth.runtime.HealthWatcher;
+import io.github.csihealth.operator.HealthWatcher;
 import io.github.csihealth.runtime.KubernetesApi;
 import io.github.csihealth.testkit.apiserver.Rest;
 import java.io.IOException;

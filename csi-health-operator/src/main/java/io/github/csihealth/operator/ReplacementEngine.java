@@ -1,0 +1,120 @@
+package io.github.csihealth.operator;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.errorprone.annotations.CheckReturnValue;
+import io.github.csihealth.operator.internal.replace.ClusterRequests;
+import io.github.csihealth.operator.internal.replace.Replacement;
+import io.github.csihealth.operator.internal.replace.StepContext;
+import io.github.csihealth.operator.internal.replace.ViewOfClaim;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.reconcile.internal.queue.Request;
+import io.github.csihealth.reconcile.internal.queue.Response;
+import java.time.Instant;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Replaces the volume of a PersistentVolumeClaim (PVC) step by step, and keeps the old volume. It
+ * decides each step, and sends the requests through a {@link Sender}. It is immutable and reads no
+ * clock.
+ *
+ * <p>By default, the engine leaves it to the PVC's owner, such as a StatefulSet, to {@linkplain
+ * #recreatingClaims create the new PVC}. A replacement {@linkplain #oneAtATime waits} only for
+ * those of the same workload, and no step needs your {@linkplain #beforeEachStep approval}.
+ *
+ * <p>Use this class only if you must do your own I/O, together with a {@link ClusterView}.
+ * Otherwise use {@code VolumeReplacer} in {@code csi-health-runtime}, which runs this class on a
+ * Kubernetes client, and documents the steps and options.
+ */
+@CheckReturnValue
+@SuppressWarnings("exports") // Users need not have the annotation.
+public final class ReplacementEngine {
+  /** Sends the requests of a replacement to the API server. */
+  @FunctionalInterface
+  public interface Sender {
+    /**
+     * Sends one request without retries, and returns the response, whatever its status code.
+     *
+     * @throws Exception if there is no response
+     */
+    ApiAnswer send(Request request) throws Exception;
+  }
+
+  private final ClusterView view;
+  private final StepContext.Options options;
+
+  private ReplacementEngine(ClusterView view, StepContext.Options options) {
+    this.view = view;
+    this.options = options;
+  }
+
+  /**
+   * Returns an engine with default options, which finds unfinished replacements among the
+   * PersistentVolumes of this view.
+   */
+  public static ReplacementEngine on(ClusterView view) {
+    return new ReplacementEngine(requireNonNull(view, "view"), StepContext.Options.DEFAULT);
+  }
+
+  /**
+   * Returns a copy of this engine that also creates the new PVC, instead of waiting for the PVC's
+   * owner.
+   */
+  public ReplacementEngine recreatingClaims() {
+    return new ReplacementEngine(view, options.withRecreatedClaims());
+  }
+
+  /** Returns a copy of this engine whose replacements also wait for those of other workloads. */
+  public ReplacementEngine oneAtATime() {
+    return new ReplacementEngine(view, options.withOneAtATime());
+  }
+
+  /**
+   * Returns a copy of this engine that calls you before each step that changes the cluster, for
+   * example to emit an Event.
+   *
+   * @param approval returns whether to take the step; always false for a dry run
+   */
+  public ReplacementEngine beforeEachStep(Predicate<ReplacementStep> approval) {
+    requireNonNull(approval, "approval");
+    return new ReplacementEngine(view, options.withApproval(approval));
+  }
+
+  /**
+   * Takes at most one step in the replacement of a PVC's volume. Call it in each reconciliation,
+   * also while the PVC is Terminating or missing. It sends no request while the decision is unsafe
+   * and the view shows neither an unfinished replacement nor a deletion of this PVC.
+   *
+   * @param decider decides whether the volume may be replaced, usually with {@link
+   *     ClusterView#checkReplacement}. It is called before the replacement begins, and again before
+   *     the PVC is deleted
+   * @param sender sends the requests, on the calling thread
+   * @param now the current time, read anew for each call. If it equals the time at which the
+   *     replacement began, as with a test's fixed clock, the wait for the PV to keep {@code Retain}
+   *     is skipped, because it would never end
+   * @return the step that was taken or the reason for taking none, and when to call again
+   * @throws IllegalArgumentException if the namespace or the name is empty, or the view does not
+   *     watch the namespace
+   */
+  @CanIgnoreReturnValue
+  public ReplacementStep reconcile(
+      String namespace, String claimName, Supplier<Decision> decider, Sender sender, Instant now) {
+    requireNonNull(namespace, "namespace");
+    requireNonNull(claimName, "claimName");
+    requireNonNull(decider, "decider");
+    requireNonNull(sender, "sender");
+    requireNonNull(now, "now");
+    checkArgument(
+        !namespace.isEmpty() && !claimName.isEmpty(), "pass the namespace and the name of a PVC");
+    var api =
+        new ClusterRequests(
+            namespace,
+            request -> Response.send(() -> sender.send(request)),
+            name -> view.claim(namespace, name).isPresent());
+    ViewOfClaim seen = view.viewOfClaim(namespace, claimName, now);
+    return new Replacement(new StepContext(claimName, decider, options, api, seen, now)).takeStep();
+  }
+}
