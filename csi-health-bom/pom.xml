@@ -41,6 +41,11 @@
         <artifactId>csi-health-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.github.csihealth</groupId>
+        <artifactId>csi-health-operator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -13,6 +13,10 @@
   <name>CSI health: reconcile</name>
   <description>Decides what to store after a health report; no I/O, no clock</description>
 
+  <properties>
+    <helpers-of-tests.phase>package</helpers-of-tests.phase>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.github.csihealth</groupId>
@@ -27,29 +31,13 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>net.jqwik</groupId>
       <artifactId>jqwik</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
 
   <build>
-    <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>flatten-maven-plugin</artifactId>
-      </plugin>
-    </plugins>
     <pluginManagement>
       <plugins>
         <plugin>

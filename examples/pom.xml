@@ -24,6 +24,7 @@
   </modules>
 
   <properties>
+    <flatten.skip>true</flatten.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
   </properties>

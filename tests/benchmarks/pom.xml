@@ -24,7 +24,7 @@
     </dependency>
     <dependency>
       <groupId>io.github.csihealth</groupId>
-      <artifactId>csi-health-runtime</artifactId>
+      <artifactId>csi-health-operator</artifactId>
     </dependency>
     <dependency>
       <groupId>io.github.csihealth</groupId>
@@ -38,7 +38,6 @@
     <dependency>
       <groupId>io.github.csihealth</groupId>
       <artifactId>csi-health-testkit</artifactId>
-      <version>${project.version}</version>
       <type>test-jar</type>
     </dependency>
     <dependency>
