@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * storage.worst().ifPresent(finding -> log(finding.volume(), finding.source(), finding.since()));
  * }</pre>
  *
- * <p>In an operator, {@code HealthWatcher} in {@code csi-health-runtime} fetches and joins these
+ * <p>In an operator, {@code HealthWatcher} in {@code csi-health-operator} fetches and joins these
  * objects for you.
  *
  * @param findings the adverse and unknown conditions: most severe first, then oldest first. Reports

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The storage health of a group of pods at one time, as {@code HealthWatcher.ofPods} in {@code
- * csi-health-runtime} returns it. To show it in the status of your own resource, convert it to a
+ * csi-health-operator} returns it. To show it in the status of your own resource, convert it to a
  * condition:
  *
  * <pre>{@code
@@ -132,10 +132,9 @@ public record WorkloadHealth(
    * {@code Unknown}.
    *
    * <p>Kubernetes v1.37 stores nothing for a healthy volume, which thus looks like one that nobody
-   * checks. There, the status is {@code True} only for health from a {@code HealthWatcher} or its
-   * {@code ClusterView}, which know from the monitor's heartbeat that the volume was checked. If
-   * you build the health from stored objects with {@link PodStorageHealth#of}, healthy volumes give
-   * {@code Unknown}.
+   * checks. There, the status is {@code True} only for health from a {@code HealthWatcher}, which
+   * knows from the monitor's heartbeat that the volume was checked. If you build the health from
+   * stored objects with {@link PodStorageHealth#of}, healthy volumes give {@code Unknown}.
    *
    * <p>If you pass the previous condition, the result equals it while the health and the generation
    * are unchanged, so you can skip the update.

@@ -28,7 +28,7 @@
  *       StorageHealthReport#of(StorageHealthCondition...) StorageHealthReport.of} for a storage
  *       backend.
  *   <li>To write reports to PVCs, use {@code HealthMonitor} in {@code csi-health-runtime}. To watch
- *       health in an operator, use {@code HealthWatcher} in the same module.
+ *       health in an operator, use {@code HealthWatcher} in {@code csi-health-operator}.
  * </ul>
  *
  * <h2>Values</h2>

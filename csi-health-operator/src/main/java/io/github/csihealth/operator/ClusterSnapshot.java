@@ -18,14 +18,13 @@ import java.util.Set;
  * snapshot is immutable.
  */
 @CheckReturnValue
-@SuppressWarnings("exports") // Users need not have the annotation.
-public final class ClusterSnapshot {
+final class ClusterSnapshot {
 
   /**
    * The kinds of Kubernetes object that a {@link ClusterView} and its decisions use, in the order
    * in which to list them for a snapshot. Later versions may add kinds.
    */
-  public enum Resource {
+  enum Resource {
     /** The heartbeats: Leases with the label {@link Heartbeat#LABEL}. */
     HEARTBEATS("Leases"),
     /** Pods. A snapshot needs those in the namespace of the PersistentVolumeClaim (PVC). */
@@ -55,7 +54,7 @@ public final class ClusterSnapshot {
   }
 
   /** The snapshot without any lists. */
-  public static final ClusterSnapshot EMPTY = new ClusterSnapshot(Map.of(), Set.of());
+  static final ClusterSnapshot EMPTY = new ClusterSnapshot(Map.of(), Set.of());
 
   private final Map<Resource, List<JsonNode>> lists;
   private final Set<Resource> forbidden;
@@ -71,7 +70,7 @@ public final class ClusterSnapshot {
    * @param objects the items of all pages of the list. They are not copied, so do not modify them
    *     afterwards
    */
-  public ClusterSnapshot with(Resource resource, List<JsonNode> objects) {
+  ClusterSnapshot with(Resource resource, List<JsonNode> objects) {
     requireNonNull(resource, "resource");
     requireNonNull(objects, "objects");
     var more = new HashMap<>(lists);
@@ -82,7 +81,7 @@ public final class ClusterSnapshot {
   /**
    * Returns a copy of this snapshot that records that RBAC does not allow listing this resource.
    */
-  public ClusterSnapshot withForbidden(Resource resource) {
+  ClusterSnapshot withForbidden(Resource resource) {
     requireNonNull(resource, "resource");
     return new ClusterSnapshot(lists, Set.copyOf(Sets.union(forbidden, Set.of(resource))));
   }

@@ -43,12 +43,11 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * An in-memory view of a cluster, fed by your watches, that computes the storage health of pods and
+ * An in-memory view of a cluster, fed by watches, that computes the storage health of pods and
  * decides whether to act on a failure, or to replace a volume. It does no I/O, reads no clock, and
  * is thread-safe.
  *
- * <p>Use it only if you must do your own I/O. Otherwise use {@code HealthWatcher} in {@code
- * csi-health-runtime}, which feeds a view from a Kubernetes client.
+ * <p>A {@link HealthWatcher} feeds one view from a Kubernetes client.
  *
  * <p>The view needs the PersistentVolumes (PVs), and the PersistentVolumeClaims (PVCs) of the
  * cluster or of {@linkplain #setNamespaces some namespaces}. For {@link #ofPods}, it also needs
@@ -57,8 +56,7 @@ import java.util.function.Supplier;
  * watch event to {@code observe} or {@link #forget forget}.
  */
 @CheckReturnValue
-@SuppressWarnings("exports") // Users need not have the annotation.
-public final class ClusterView {
+final class ClusterView {
   private final ViewOptions options;
   private final Duration settleTime;
   private final ObservedFailures failures;
@@ -80,7 +78,7 @@ public final class ClusterView {
    *     outage, including the health monitor's poll interval
    * @throws IllegalArgumentException if {@code settleTime} is negative
    */
-  public ClusterView(Set<String> trustedNamespaces, Duration settleTime) {
+  ClusterView(Set<String> trustedNamespaces, Duration settleTime) {
     requireNonNull(trustedNamespaces, "trustedNamespaces");
     requireNonNull(settleTime, "settleTime");
     this.settleTime = Timeline.capped(settleTime);
@@ -98,7 +96,7 @@ public final class ClusterView {
    * Declares that you pass only the PVCs and pods of these namespaces. Call this before the first
    * list. A query about another namespace then throws an {@link IllegalArgumentException}.
    */
-  public synchronized void setNamespaces(Set<String> namespaces) {
+  synchronized void setNamespaces(Set<String> namespaces) {
     requireNonNull(namespaces, "namespaces");
     options.setWatchedNamespaces(namespaces);
   }
@@ -107,7 +105,7 @@ public final class ClusterView {
    * Declares that RBAC does not allow you to list PVs. The provisioner annotation of a PVC then
    * stands in for its driver, and no volume may be replaced.
    */
-  public synchronized void setVolumesForbidden() {
+  synchronized void setVolumesForbidden() {
     options.setVolumesForbidden();
   }
 
@@ -116,7 +114,7 @@ public final class ClusterView {
    * healthy, because that node may have reported a fault of the storage backend. This does not
    * affect replacement decisions, which take CSINodes from a {@link ClusterSnapshot}.
    */
-  public synchronized void setCsiNodesForbidden() {
+  synchronized void setCsiNodesForbidden() {
     options.setCsiNodesForbidden();
   }
 
@@ -124,7 +122,7 @@ public final class ClusterView {
    * Sets the drivers whose stored health counts as fresh while they have no heartbeat, such as
    * those that Kubernetes' own sidecar monitors.
    */
-  public synchronized void setDriversWithoutHeartbeat(Set<String> drivers) {
+  synchronized void setDriversWithoutHeartbeat(Set<String> drivers) {
     requireNonNull(drivers, "drivers");
     options.setDriversWithoutHeartbeat(drivers);
   }
@@ -135,7 +133,7 @@ public final class ClusterView {
    *
    * @param drivers the driver names; the empty name stands for volumes without a CSI driver
    */
-  public synchronized void setUnmonitoredDrivers(Set<String> drivers) {
+  synchronized void setUnmonitoredDrivers(Set<String> drivers) {
     requireNonNull(drivers, "drivers");
     options.setUnmonitoredDrivers(drivers);
   }
@@ -146,7 +144,7 @@ public final class ClusterView {
    *
    * @param namespace the namespace that is listed; empty for a cluster-wide list
    */
-  public synchronized void listStarted(Resource resource, String namespace) {
+  synchronized void listStarted(Resource resource, String namespace) {
     requireNonNull(resource, "resource");
     requireNonNull(namespace, "namespace");
     lists.start(resource, namespace);
@@ -158,7 +156,7 @@ public final class ClusterView {
    *
    * @param namespace the namespace that is listed; empty for a cluster-wide list
    */
-  public synchronized void listEnded(Resource resource, String namespace, Instant now) {
+  synchronized void listEnded(Resource resource, String namespace, Instant now) {
     requireNonNull(resource, "resource");
     requireNonNull(namespace, "namespace");
     requireNonNull(now, "now");
@@ -175,7 +173,7 @@ public final class ClusterView {
    *
    * @param object the object as the API server returned it
    */
-  public synchronized void observe(Resource resource, JsonNode object, Instant now) {
+  synchronized void observe(Resource resource, JsonNode object, Instant now) {
     requireNonNull(resource, "resource");
     requireNonNull(object, "object");
     requireNonNull(now, "now");
@@ -263,7 +261,7 @@ public final class ClusterView {
    *
    * @param namespace the object's namespace; empty if it is cluster-scoped
    */
-  public synchronized void forget(Resource resource, String namespace, String name, Instant now) {
+  synchronized void forget(Resource resource, String namespace, String name, Instant now) {
     requireNonNull(resource, "resource");
     requireNonNull(namespace, "namespace");
     requireNonNull(name, "name");
@@ -296,26 +294,26 @@ public final class ClusterView {
    * @param isWatched true if all watches work. This is unrelated to which {@linkplain
    *     #setNamespaces namespaces} you watch
    */
-  public synchronized void setWatched(boolean isWatched) {
+  synchronized void setWatched(boolean isWatched) {
     freshness.setWatchesWorking(isWatched);
   }
 
   /** Returns the last observed version of a PVC, or empty if the view does not have it. */
-  public synchronized Optional<Claim> claim(String namespace, String name) {
+  synchronized Optional<Claim> claim(String namespace, String name) {
     requireNonNull(namespace, "namespace");
     requireNonNull(name, "name");
     return claims.get(key(namespace, name));
   }
 
   /** Returns the PVCs that store a fault. */
-  public synchronized List<Claim> claimsWithFaults() {
+  synchronized List<Claim> claimsWithFaults() {
     return claims.all().stream()
         .filter(claim -> claim.health().state() == HealthState.UNHEALTHY)
         .toList();
   }
 
   /** Returns the last observed version of a pod, if it has a volume and has not ended. */
-  public synchronized Optional<Pod> pod(String namespace, String name) {
+  synchronized Optional<Pod> pod(String namespace, String name) {
     requireNonNull(namespace, "namespace");
     requireNonNull(name, "name");
     return pods.get(namespace, name);
@@ -328,15 +326,13 @@ public final class ClusterView {
    * @throws IllegalArgumentException if {@code minAge} is negative, or the namespace is not among
    *     those {@linkplain #setNamespaces watched}
    */
-  public synchronized Decision checkPod(
-      String namespace, String name, Duration minAge, Instant now) {
+  synchronized Decision checkPod(String namespace, String name, Duration minAge, Instant now) {
     checkActionArguments(namespace, name, minAge, now);
     return actions.checkPod(namespace, name, Timeline.capped(minAge), now);
   }
 
   /** Does for one PVC what {@link #checkPod} does for a pod. */
-  public synchronized Decision checkClaim(
-      String namespace, String name, Duration minAge, Instant now) {
+  synchronized Decision checkClaim(String namespace, String name, Duration minAge, Instant now) {
     checkActionArguments(namespace, name, minAge, now);
     return actions.checkClaim(namespace, name, Timeline.capped(minAge), now);
   }
@@ -362,7 +358,7 @@ public final class ClusterView {
    * @throws IllegalArgumentException if the namespace is not among those {@linkplain #setNamespaces
    *     watched}
    */
-  public synchronized WorkloadHealth ofPods(String namespace, LabelSelector selector, Instant now) {
+  synchronized WorkloadHealth ofPods(String namespace, LabelSelector selector, Instant now) {
     requireNonNull(namespace, "namespace");
     requireNonNull(selector, "selector");
     requireNonNull(now, "now");
@@ -377,8 +373,7 @@ public final class ClusterView {
    * @throws IllegalArgumentException if the namespace is not among those {@linkplain #setNamespaces
    *     watched}
    */
-  public synchronized WorkloadHealth ofClaims(
-      String namespace, LabelSelector selector, Instant now) {
+  synchronized WorkloadHealth ofClaims(String namespace, LabelSelector selector, Instant now) {
     requireNonNull(namespace, "namespace");
     requireNonNull(selector, "selector");
     requireNonNull(now, "now");
@@ -403,7 +398,7 @@ public final class ClusterView {
    * includes the affected pods. Call this every few seconds. The time that it takes is linear in
    * the number of pods.
    */
-  public synchronized void refresh(Instant now) {
+  synchronized void refresh(Instant now) {
     requireNonNull(now, "now");
     pods.refresh(now);
   }
@@ -413,12 +408,12 @@ public final class ClusterView {
    * call, each with its owner if it has one.
    */
   @CanIgnoreReturnValue
-  public synchronized Map<Pod, Optional<PodOwner>> takeChangedPodsWithOwners() {
+  synchronized Map<Pod, Optional<PodOwner>> takeChangedPodsWithOwners() {
     return withOwners(pods.takeChanged());
   }
 
   /** Returns the pods for whose storage a fault is stored, each with its owner if it has one. */
-  public synchronized Map<Pod, Optional<PodOwner>> podsWithFaults() {
+  synchronized Map<Pod, Optional<PodOwner>> podsWithFaults() {
     return withOwners(pods.withFaults());
   }
 
@@ -440,20 +435,8 @@ public final class ClusterView {
   }
 
   /**
-   * Decides whether the volume of a PVC may be replaced. The decision is safe only if all of this
-   * holds, unless the policy waives it:
-   *
-   * <ul>
-   *   <li>The failure has provably lasted for the policy's minimum age, and a poll that began after
-   *       that time has found it again.
-   *   <li>The health is fresh, and the heartbeat was renewed since an earlier call waited for that.
-   *       With a heartbeat, a safe decision therefore takes more than one call.
-   *   <li>The driver has no outage, and had none within the settle time.
-   *   <li>The PVC's pods belong to one running workload of a known kind, and its
-   *       PodDisruptionBudgets allow their eviction.
-   *   <li>All other replicas are Ready, and one has a copy of the data on working storage.
-   *   <li>This view is at least as new as the snapshot.
-   * </ul>
+   * Decides whether the volume of a PVC may be replaced, by the rules of {@link
+   * HealthWatcher#mayReplace}. This view must be at least as new as the snapshot.
    *
    * @param snapshot lists that you have just read from the API server. If one that the decision
    *     needs is missing, the reason is {@link Reason#INCOMPLETE_VIEW}. To read only as much as is
@@ -461,7 +444,7 @@ public final class ClusterView {
    * @throws IllegalArgumentException if the namespace is not among those {@linkplain #setNamespaces
    *     watched}
    */
-  public Decision checkReplacement(
+  Decision checkReplacement(
       String namespace,
       String name,
       ReplacementPolicy policy,
@@ -497,7 +480,7 @@ public final class ClusterView {
    * @throws IllegalArgumentException if the namespace is not among those {@linkplain #setNamespaces
    *     watched}
    */
-  public synchronized Optional<Resource> neededList(
+  synchronized Optional<Resource> neededList(
       String namespace,
       String name,
       ReplacementPolicy policy,

@@ -24,8 +24,7 @@ import java.util.Optional;
  * }</pre>
  *
  * <p>Use it to show or log an age. An age also grows while nobody checks the volume, so to act on a
- * fault, use {@code HealthWatcher.mayActOnClaim} or {@code VolumeReplacer} in {@code
- * csi-health-runtime}.
+ * fault, use {@link HealthWatcher#mayActOnClaim} or {@link VolumeReplacer}.
  *
  * <p>An age errs on the short side, because operators delete PVCs based on it:
  *
@@ -48,7 +47,6 @@ import java.util.Optional;
  * <p>This class is thread-safe, and keeps its state only in memory.
  */
 @CheckReturnValue
-@SuppressWarnings("exports") // Users need not have the annotation.
 public final class ConditionAges {
 
   private final ClaimAges ages = new ClaimAges(AgeRule.EACH_STATUS);

@@ -31,7 +31,6 @@ import java.util.Optional;
  *     became unusable, or null if that is not proven. It is empty if no such fault is reported, and
  *     in decisions about a replacement
  */
-@SuppressWarnings("exports") // Users need not have the annotation.
 public record Decision(
     Reason reason,
     String message,

@@ -45,9 +45,6 @@ import java.util.stream.Stream;
  * Decision decision = health.mayReplace("shop", "data-db-0", policy);
  * }</pre>
  *
- * <p>This is the recommended way to read health in an operator. Use {@link ClusterView} directly
- * only if you must do the I/O yourself.
- *
  * <p>The guide lists the <a
  * href="https://github.com/csihealth/csi-health-sdk/blob/main/docs/acting-on-health.md#permissions">RBAC
  * permissions</a> that the watcher needs.
@@ -321,8 +318,20 @@ public class HealthWatcher implements AutoCloseable {
   }
 
   /**
-   * Decides whether the volume of a PVC may be replaced. {@link ClusterView#checkReplacement} lists
-   * the checks.
+   * Decides whether the volume of a PVC may be replaced. The decision is safe only if all of this
+   * holds, unless the policy waives it:
+   *
+   * <ul>
+   *   <li>The failure has provably lasted for the policy's minimum age, and a poll that began after
+   *       that time has found it again.
+   *   <li>The health is fresh, and the heartbeat was renewed since an earlier call waited for that.
+   *       With a heartbeat, a safe decision therefore takes more than one call.
+   *   <li>The driver has no outage, and had none within the settle time.
+   *   <li>The PVC's pods belong to one running workload of a known kind, and its
+   *       PodDisruptionBudgets allow their eviction.
+   *   <li>All other replicas are Ready, and one has a copy of the data on working storage.
+   *   <li>The watcher's cache is at least as new as the lists that it has just read.
+   * </ul>
    *
    * <p>Any decision can be wrong, so prefer {@link VolumeReplacer}, which calls this method and
    * keeps the old volume. If you act on a safe decision yourself, do so immediately, and use its

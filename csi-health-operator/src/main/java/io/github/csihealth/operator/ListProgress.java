@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /** Tracks which lists of a {@code ClusterView} are in progress, and which have ever completed. */
-public final class ListProgress {
+final class ListProgress {
   /** The namespace of a cluster-wide list. */
   private static final String ALL_NAMESPACES = "";
 
@@ -17,38 +17,38 @@ public final class ListProgress {
   private final Set<Scope> listsInProgress = new HashSet<>();
   private final Set<Scope> completedLists = new HashSet<>();
 
-  public ListProgress(ViewOptions options) {
+  ListProgress(ViewOptions options) {
     this.options = options;
   }
 
-  public void start(Resource resource, String namespace) {
+  void start(Resource resource, String namespace) {
     listsInProgress.add(new Scope(resource, namespace));
   }
 
-  public void complete(Resource resource, String namespace) {
+  void complete(Resource resource, String namespace) {
     var scope = new Scope(resource, namespace);
     listsInProgress.remove(scope);
     completedLists.add(scope);
   }
 
   /** Whether a list of exactly this scope has completed, so that any further one is a relist. */
-  public boolean hasCompleted(Resource resource, String namespace) {
+  boolean hasCompleted(Resource resource, String namespace) {
     return completedLists.contains(new Scope(resource, namespace));
   }
 
   /** Whether a list that includes this namespace is in progress. */
-  public boolean isInProgress(Resource resource, String namespace) {
+  boolean isInProgress(Resource resource, String namespace) {
     return listsInProgress.contains(new Scope(resource, ALL_NAMESPACES))
         || listsInProgress.contains(new Scope(resource, namespace));
   }
 
   /** Whether the PVCs and the PVs have been listed, and no list of PVCs is in progress. */
-  public boolean isSynced() {
+  boolean isSynced() {
     return areClaimsSynced() && hasCompleted(Resource.VOLUMES, ALL_NAMESPACES);
   }
 
   /** Whether all watched PVCs have been listed, and no list of PVCs is in progress. */
-  public boolean areClaimsSynced() {
+  boolean areClaimsSynced() {
     return wereAllClaimsListed()
         && listsInProgress.stream().noneMatch(list -> list.resource == Resource.CLAIMS);
   }

@@ -27,9 +27,9 @@ import java.util.stream.Collectors;
  * PodStorageHealth storage = ages.observe(PodStorageHealth.of(pod, claims, volumes, csiNode), now);
  * }</pre>
  *
- * <p>Use it to show or log ages if you have your own informers. {@code HealthWatcher} in {@code
- * csi-health-runtime} already tracks them. An age also grows while nobody checks the volume, so to
- * act on a fault, use its {@code mayActOnPod}. This class is thread-safe.
+ * <p>Use it to show or log ages if you have your own informers. {@link HealthWatcher} already
+ * tracks them. An age also grows while nobody checks the volume, so to act on a fault, use its
+ * {@code mayActOnPod}. This class is thread-safe.
  */
 public final class PodStorageAges {
 

@@ -25,16 +25,14 @@ import java.util.function.Supplier;
  * #recreatingClaims create the new PVC}. A replacement {@linkplain #oneAtATime waits} only for
  * those of the same workload, and no step needs your {@linkplain #beforeEachStep approval}.
  *
- * <p>Use this class only if you must do your own I/O, together with a {@link ClusterView}.
- * Otherwise use {@code VolumeReplacer} in {@code csi-health-runtime}, which runs this class on a
- * Kubernetes client, and documents the steps and options.
+ * <p>{@link VolumeReplacer} runs this class on a Kubernetes client, and documents the steps and
+ * options.
  */
 @CheckReturnValue
-@SuppressWarnings("exports") // Users need not have the annotation.
-public final class ReplacementEngine {
+final class ReplacementEngine {
   /** Sends the requests of a replacement to the API server. */
   @FunctionalInterface
-  public interface Sender {
+  interface Sender {
     /**
      * Sends one request without retries, and returns the response, whatever its status code.
      *
@@ -55,7 +53,7 @@ public final class ReplacementEngine {
    * Returns an engine with default options, which finds unfinished replacements among the
    * PersistentVolumes of this view.
    */
-  public static ReplacementEngine on(ClusterView view) {
+  static ReplacementEngine on(ClusterView view) {
     return new ReplacementEngine(requireNonNull(view, "view"), StepContext.Options.DEFAULT);
   }
 
@@ -63,12 +61,12 @@ public final class ReplacementEngine {
    * Returns a copy of this engine that also creates the new PVC, instead of waiting for the PVC's
    * owner.
    */
-  public ReplacementEngine recreatingClaims() {
+  ReplacementEngine recreatingClaims() {
     return new ReplacementEngine(view, options.withRecreatedClaims());
   }
 
   /** Returns a copy of this engine whose replacements also wait for those of other workloads. */
-  public ReplacementEngine oneAtATime() {
+  ReplacementEngine oneAtATime() {
     return new ReplacementEngine(view, options.withOneAtATime());
   }
 
@@ -78,7 +76,7 @@ public final class ReplacementEngine {
    *
    * @param approval returns whether to take the step; always false for a dry run
    */
-  public ReplacementEngine beforeEachStep(Predicate<ReplacementStep> approval) {
+  ReplacementEngine beforeEachStep(Predicate<ReplacementStep> approval) {
     requireNonNull(approval, "approval");
     return new ReplacementEngine(view, options.withApproval(approval));
   }
@@ -100,7 +98,7 @@ public final class ReplacementEngine {
    *     watch the namespace
    */
   @CanIgnoreReturnValue
-  public ReplacementStep reconcile(
+  ReplacementStep reconcile(
       String namespace, String claimName, Supplier<Decision> decider, Sender sender, Instant now) {
     requireNonNull(namespace, "namespace");
     requireNonNull(claimName, "claimName");

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 
 /**
  * The conditions under which the volume of a PersistentVolumeClaim (PVC) may be replaced, for
- * {@code VolumeReplacer} and {@code HealthWatcher.mayReplace} in {@code csi-health-runtime}.
+ * {@link VolumeReplacer} and {@link HealthWatcher#mayReplace}.
  *
  * <pre>{@code
  * var policy = ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE));
@@ -27,7 +27,6 @@ import java.util.function.Predicate;
  * immutable, so use the copy that each method returns.
  */
 @CheckReturnValue
-@SuppressWarnings("exports") // Users need not have the annotation.
 public class ReplacementPolicy {
 
   /** The requirements that the {@code allowing} methods waive. */

@@ -90,8 +90,7 @@ public record ReplacementStep(
     EVICTING_POD,
 
     /**
-     * The new PVC is created. This step is taken only with {@link
-     * ReplacementEngine#recreatingClaims}.
+     * The new PVC is created. This step is taken only with {@link VolumeReplacer#recreatingClaims}.
      */
     CREATING_CLAIM,
 

@@ -50,9 +50,7 @@ import java.util.function.Supplier;
  * href="https://github.com/csihealth/csi-health-sdk/blob/main/docs/replacement-rules.md">exact
  * rules</a>.
  *
- * <p>This is the recommended way to replace a volume. Use {@link ReplacementEngine} directly only
- * if you must do the I/O yourself. A replacer is immutable and thread-safe, so use the copy that
- * each option returns.
+ * <p>A replacer is immutable and thread-safe, so use the copy that each option returns.
  */
 @CheckReturnValue
 public class VolumeReplacer {

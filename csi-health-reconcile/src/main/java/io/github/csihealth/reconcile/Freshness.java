@@ -17,10 +17,10 @@ import java.util.Set;
  * (PVC) up to date. Stored health alone does not show that, because it stays unchanged when its
  * controller dies.
  *
- * <p>{@code HealthWatcher} in {@code csi-health-runtime} checks this for you. To check it yourself,
- * list the {@link Heartbeat}s first and get the PVC afterwards, both from the API server, and pass
- * them to {@link #of}. The order matters, because a heartbeat cannot detect an outdated copy of the
- * PVC.
+ * <p>{@code HealthWatcher} in {@code csi-health-operator} checks this for you. To check it
+ * yourself, list the {@link Heartbeat}s first and get the PVC afterwards, both from the API server,
+ * and pass them to {@link #of}. The order matters, because a heartbeat cannot detect an outdated
+ * copy of the PVC.
  */
 @CheckReturnValue
 @SuppressWarnings("exports") // Users need not have the annotation.

@@ -1,15 +1,12 @@
 /**
- * Writes volume health to Kubernetes, and reads and acts on it, through your Kubernetes client.
- * <b>Start here if you write a controller or an operator.</b>
+ * Writes volume health to Kubernetes through your Kubernetes client. <b>Start here if you write a
+ * controller.</b> To watch health in an operator and act on it, use {@code csi-health-operator}.
  *
  * <h2>Entry points</h2>
  *
  * <ul>
  *   <li>To poll a storage system or a CSI driver, and write its health to PersistentVolumeClaims
  *       (PVCs), use {@link io.github.csihealth.runtime.HealthMonitor}.
- *   <li>To show the storage health of pods in an operator, use {@link
- *       io.github.csihealth.operator.HealthWatcher}.
- *   <li>To replace a failed volume, use {@link io.github.csihealth.operator.VolumeReplacer}.
  *   <li>To pass in your Kubernetes client, use {@link io.github.csihealth.runtime.Fabric8} or
  *       {@link io.github.csihealth.runtime.OfficialClient}.
  *   <li>To expose a monitor's metrics through Micrometer, use {@link
@@ -44,9 +41,9 @@
  *
  * <h2>When to use the engine directly</h2>
  *
- * <p>This package does the I/O: watches, requests, leader election and lifecycle. All rules about
- * health are in the engine, {@code io.github.csihealth.reconcile}, which does no I/O. Use the
- * engine directly only if the entry points above do not fit.
+ * <p>This package does the I/O: watches, requests, leader election and lifecycle. All rules for
+ * storing health are in the engine, {@code io.github.csihealth.reconcile}, which does no I/O. Use
+ * the engine directly only if the entry points above do not fit.
  *
  * <p>To write health without a {@code HealthMonitor}:
  *
@@ -59,16 +56,6 @@
  *       io.github.csihealth.reconcile.NodeHealthController}.
  *   <li>If you store health entirely by yourself, for example in a custom resource, use {@link
  *       io.github.csihealth.reconcile.HealthReconciler}.
- * </ul>
- *
- * <p>To act on health without a {@code HealthWatcher}:
- *
- * <ul>
- *   <li>If you must replace volumes with your own I/O, feed a {@link
- *       io.github.csihealth.operator.ClusterView} and run a {@link
- *       io.github.csihealth.operator.ReplacementEngine}.
- *   <li>If you only need to know how long a condition has lasted, use {@link
- *       io.github.csihealth.operator.ConditionAges}.
  * </ul>
  *
  * <p>An interval or a timeout of more than 68 years counts as 68 years.

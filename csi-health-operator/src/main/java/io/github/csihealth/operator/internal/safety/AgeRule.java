@@ -2,7 +2,7 @@ package io.github.csihealth.operator.internal.safety;
 
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatusType;
-import io.github.csihealth.reconcile.internal.events.InferredDeletion;
+import io.github.csihealth.reconcile.internal.objects.InferredDeletion;
 import io.github.csihealth.reconcile.internal.objects.Usability;
 import java.util.Optional;
 

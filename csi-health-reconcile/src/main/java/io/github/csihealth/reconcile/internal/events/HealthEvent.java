@@ -7,6 +7,7 @@ import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.reconcile.internal.objects.InferredDeletion;
 import io.github.csihealth.reconcile.internal.queue.Priority;
 import java.util.List;
 import java.util.function.Function;
@@ -41,10 +42,7 @@ public record HealthEvent(String reason, String conditionKeys, String message, P
 
   public static final HealthEvent NOT_FOUND =
       new HealthEvent(
-          NOT_FOUND_REASON,
-          NO_KEYS,
-          "The driver no longer finds the volume. Check whether it was deleted on the storage backend",
-          Priority.INACCESSIBLE);
+          NOT_FOUND_REASON, NO_KEYS, InferredDeletion.CONDITION.message(), Priority.INACCESSIBLE);
 
   public HealthEvent {
     message = truncate(message);

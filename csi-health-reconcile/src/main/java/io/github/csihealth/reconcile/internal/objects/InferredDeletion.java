@@ -1,4 +1,4 @@
-package io.github.csihealth.reconcile.internal.events;
+package io.github.csihealth.reconcile.internal.objects;
 
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatusType;
@@ -14,7 +14,9 @@ public final class InferredDeletion {
    */
   public static final VolumeHealthCondition CONDITION =
       new VolumeHealthCondition(
-          VolumeHealthStatusType.INACCESSIBLE, "VolumeNotFound", HealthEvent.NOT_FOUND.message());
+          VolumeHealthStatusType.INACCESSIBLE,
+          "VolumeNotFound",
+          "The driver no longer finds the volume. Check whether it was deleted on the storage backend");
 
   private InferredDeletion() {}
 
