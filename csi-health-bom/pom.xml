@@ -33,6 +33,11 @@
       </dependency>
       <dependency>
         <groupId>io.github.csihealth</groupId>
+        <artifactId>csi-health-grpc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.csihealth</groupId>
         <artifactId>csi-health-runtime</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -16,7 +16,7 @@
   <dependencies>
     <dependency>
       <groupId>io.github.csihealth</groupId>
-      <artifactId>csi-health-proto</artifactId>
+      <artifactId>csi-health-grpc</artifactId>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -41,18 +41,9 @@
               <goal>generate</goal>
             </goals>
             <configuration>
-              <protoc>${protobuf.version}</protoc>
               <sourceDirectories>
                 <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
               </sourceDirectories>
-              <plugins>
-                <plugin kind="binary-maven">
-                  <groupId>io.grpc</groupId>
-                  <artifactId>protoc-gen-grpc-java</artifactId>
-                  <version>${protoc-gen-grpc-java.version}</version>
-                  <options>@generated=omit</options>
-                </plugin>
-              </plugins>
             </configuration>
           </execution>
         </executions>

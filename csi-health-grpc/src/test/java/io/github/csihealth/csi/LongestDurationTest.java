@@ -79,7 +79,7 @@ class LongestDurationTest {
   void theTableHasEachPublicMethodThatTakesADuration() throws IOException {
     var methods = new HashSet<String>();
     String type = "";
-    for (String line : Files.readAllLines(Path.of("../docs/api/csi-health-proto.txt"))) {
+    for (String line : Files.readAllLines(Path.of("../docs/api/csi-health-grpc.txt"))) {
       Matcher declaration = TYPE.matcher(line);
       Matcher method = METHOD_WITH_DURATION.matcher(line);
       if (declaration.lookingAt()) {

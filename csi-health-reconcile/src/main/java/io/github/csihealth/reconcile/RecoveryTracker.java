@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * Map<String, VolumeHealthReport> reports = poll.finish();
  * }</pre>
  *
- * <p>{@code HealthPoller} in {@code csi-health-proto} uses this class, so you need it only if you
+ * <p>{@code HealthPoller} in {@code csi-health-grpc} uses this class, so you need it only if you
  * call the driver yourself. Pass the reports to a {@link ClaimHealthController}, a {@link
  * ClaimHealthWriter} or {@link HealthReconciler#patchFor}.
  *

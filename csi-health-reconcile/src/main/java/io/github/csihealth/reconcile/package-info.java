@@ -45,7 +45,7 @@
  *   <li>{@link Freshness} says whether a running monitor still maintains the health of a PVC,
  *       according to its {@link Heartbeat}.
  *   <li>{@link RecoveryTracker} turns a CSI driver's responses into reports, if you call the driver
- *       without the {@code HealthPoller} of {@code csi-health-proto}.
+ *       without the {@code HealthPoller} of {@code csi-health-grpc}.
  *   <li>{@link AnnouncedHealth} reads health from Events, for display.
  * </ul>
  *

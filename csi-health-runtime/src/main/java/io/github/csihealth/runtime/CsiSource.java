@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Makes a CSI driver the source of a {@link HealthMonitor}. It requires {@code csi-health-proto}.
+ * Makes a CSI driver the source of a {@link HealthMonitor}. It requires {@code csi-health-grpc}.
  *
  * <table class="striped">
  * <caption>Defaults</caption>

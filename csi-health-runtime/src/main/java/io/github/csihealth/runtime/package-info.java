@@ -13,7 +13,7 @@
  *       io.github.csihealth.runtime.HealthMetrics}.
  * </ul>
  *
- * <p>fabric8, the official Kubernetes client, {@code csi-health-proto} and Micrometer are optional
+ * <p>fabric8, the official Kubernetes client, {@code csi-health-grpc} and Micrometer are optional
  * dependencies. Add those that you use to your build.
  *
  * <h2>Options and values</h2>

@@ -24,7 +24,7 @@ final class SnippetDriver extends CopiedDriver {
   static CopiedDriver ofJavadoc(Path folder) throws Exception {
     Path page =
         ROOT.resolve(
-            "csi-health-proto/src/main/java/io/github/csihealth/csi/driver/HealthService.java");
+            "csi-health-grpc/src/main/java/io/github/csihealth/csi/driver/HealthService.java");
     String startup = example(page, "HealthService.on(") + "return serve(endpoint);";
     return new SnippetDriver(folder, startup, example(page, "backend.ping("));
   }
