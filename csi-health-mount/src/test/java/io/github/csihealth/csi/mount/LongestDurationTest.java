@@ -1,4 +1,4 @@
-package io.github.csihealth.csi;
+package io.github.csihealth.csi.mount;
 
 import static io.github.csihealth.csi.driver.DriverServer.emptyController;
 import static io.github.csihealth.csi.driver.DriverServer.emptyNode;
@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.github.csihealth.csi.HealthPoller;
+import io.github.csihealth.csi.NodeHealthPoller;
 import io.github.csihealth.csi.driver.HealthRequest;
 import io.github.csihealth.csi.driver.HealthService;
-import io.github.csihealth.csi.mount.MountFault;
-import io.github.csihealth.csi.mount.MountHealth;
 import io.github.csihealth.csi.unix.ShortTempDir;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.unix.UnixEndpoint;
