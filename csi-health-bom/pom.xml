@@ -48,6 +48,11 @@
       </dependency>
       <dependency>
         <groupId>io.github.csihealth</groupId>
+        <artifactId>csi-health-mount</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.csihealth</groupId>
         <artifactId>csi-health-operator</artifactId>
         <version>${project.version}</version>
       </dependency>

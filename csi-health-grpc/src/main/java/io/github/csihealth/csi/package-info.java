@@ -26,10 +26,10 @@
  *
  * <h2>Related packages</h2>
  *
- * <p>To add health to a driver, see {@link io.github.csihealth.csi.driver}. To check mounts, see
- * {@link io.github.csihealth.csi.mount}. To connect to a driver's socket, see {@link
+ * <p>To add health to a driver, see {@link io.github.csihealth.csi.driver}. To check mounts, use
+ * {@code csi-health-mount}. To connect to a driver's socket, see {@link
  * io.github.csihealth.csi.unix}. The classes generated from {@code csi.proto} are in {@code
- * io.github.csihealth.csi.v1}.
+ * csi-health-proto}.
  */
 @NullMarked
 package io.github.csihealth.csi;

@@ -363,9 +363,9 @@ public final class HealthService {
   }
 
   /**
-   * Returns a service that also implements {@code NodeGetVolumeHealth} with this source. {@link
-   * io.github.csihealth.csi.mount.MountHealth} is a ready-made one. The kubelet stores the result
-   * in the status of the pods that use the volume, not on its PVC.
+   * Returns a service that also implements {@code NodeGetVolumeHealth} with this source. {@code
+   * MountHealth} in {@code csi-health-mount} is a ready-made one. The kubelet stores the result in
+   * the status of the pods that use the volume, not on its PVC.
    *
    * <p><b>If this node cannot use the volume, return an {@code INACCESSIBLE} condition.</b> That
    * includes a volume in use that was deleted on the backend, and one whose data the node cannot

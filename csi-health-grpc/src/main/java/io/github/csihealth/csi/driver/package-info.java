@@ -9,8 +9,8 @@
  *       pagination and redaction. Its example shows how to report a deleted volume and an
  *       unreachable backend.
  *   <li>To supply the health, implement {@link io.github.csihealth.csi.driver.HealthSource},
- *       usually as a lambda. For a node plugin, {@link io.github.csihealth.csi.mount.MountHealth}
- *       is a ready-made source.
+ *       usually as a lambda. For a node plugin, {@code MountHealth} in {@code csi-health-mount} is
+ *       a ready-made source.
  * </ul>
  *
  * <h2>Values</h2>

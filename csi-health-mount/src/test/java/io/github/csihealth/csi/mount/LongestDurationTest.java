@@ -27,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,10 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.function.Executable;
 
-/** Each public method that takes a {@link Duration} works with the longest one. */
+/**
+ * Each public method of this module and of {@code csi-health-grpc} that takes a {@link Duration}
+ * works with the longest one.
+ */
 class LongestDurationTest {
 
   private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
@@ -79,7 +83,9 @@ class LongestDurationTest {
   void theTableHasEachPublicMethodThatTakesADuration() throws IOException {
     var methods = new HashSet<String>();
     String type = "";
-    for (String line : Files.readAllLines(Path.of("../docs/api/csi-health-grpc.txt"))) {
+    var lines = new ArrayList<>(Files.readAllLines(Path.of("../docs/api/csi-health-grpc.txt")));
+    lines.addAll(Files.readAllLines(Path.of("../docs/api/csi-health-mount.txt")));
+    for (String line : lines) {
       Matcher declaration = TYPE.matcher(line);
       Matcher method = METHOD_WITH_DURATION.matcher(line);
       if (declaration.lookingAt()) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AsciiDigitsTest {
 
   @ParameterizedTest
-  @ValueSource(strings = {"model", "reconcile", "proto", "runtime", "testkit"})
+  @ValueSource(strings = {"model", "reconcile", "grpc", "mount", "runtime", "operator", "testkit"})
   void theLibraryFormatsNoNumberWithTheDefaultLocale(String module) throws IOException {
     for (Path file : ProjectFiles.under(ROOT.resolve("csi-health-" + module + "/src/main/java"))) {
       // That class replaces the placeholder itself.

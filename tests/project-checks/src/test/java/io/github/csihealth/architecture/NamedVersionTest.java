@@ -31,8 +31,10 @@ class NamedVersionTest {
       List.of(
           "csi-health-model",
           "csi-health-reconcile",
-          "csi-health-proto",
+          "csi-health-grpc",
+          "csi-health-mount",
           "csi-health-runtime",
+          "csi-health-operator",
           "csi-health-testkit",
           "examples/controller",
           "examples/driver",

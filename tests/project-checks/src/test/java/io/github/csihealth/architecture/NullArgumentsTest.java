@@ -15,9 +15,6 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.model.VolumeMode;
-import io.github.csihealth.operator.ClusterSnapshot;
-import io.github.csihealth.operator.ClusterView;
-import io.github.csihealth.operator.ReplacementEngine;
 import io.github.csihealth.operator.ReplacementPolicy;
 import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.reconcile.ClaimHealthWriter;
@@ -209,7 +206,6 @@ class NullArgumentsTest {
     ClaimHealthController controller = ClaimHealthController.forDriver("a");
     controller.observeAll(List.of(claim), List.of(volume));
     controller.report("vol", VolumeHealthReport.of(fault), NOW);
-    var view = new ClusterView(Set.of(), Duration.ZERO);
     JsonNode json = JsonNodeFactory.instance.objectNode();
     return List.of(
         "a",
@@ -234,11 +230,8 @@ class NullArgumentsTest {
         ClaimHealthController.builder("a"),
         NodeHealthController.builder("a"),
         NodeHealthController.builder("a").build(),
-        view,
-        ClusterSnapshot.EMPTY,
         RecoveryTracker.of(),
         RecoveryTracker.of().startPoll(List.of()),
-        ReplacementEngine.on(view),
         ReplacementPolicy.after(Duration.ofMinutes(1), Set.of(VolumeHealthStatusType.INACCESSIBLE)),
         Heartbeat.parseList(
                 "{\"metadata\": {\"annotations\": {\"csihealth.github.io/driver\": \"a\"}}}")

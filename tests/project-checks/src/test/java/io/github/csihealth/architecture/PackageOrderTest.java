@@ -26,8 +26,10 @@ class PackageOrderTest {
       List.of(
           "csi-health-model",
           "csi-health-reconcile",
-          "csi-health-proto",
+          "csi-health-grpc",
+          "csi-health-mount",
           "csi-health-runtime",
+          "csi-health-operator",
           "csi-health-testkit",
           "examples/health-monitor");
 

@@ -29,7 +29,8 @@ class DeclaredDependenciesTest {
   @Test
   void thePublishedPomsDeclareWhatIsListed() throws Exception {
     var declared = new ArrayList<String>();
-    for (String module : List.of("model", "reconcile", "proto", "runtime", "testkit")) {
+    for (String module :
+        List.of("model", "reconcile", "proto", "grpc", "runtime", "testkit", "mount", "operator")) {
       declared.add("csi-health-" + module);
       for (Node dependency : nodes(DEPENDENCIES, publishedPom("csi-health-" + module))) {
         declared.add("  " + describe(dependency));

@@ -29,13 +29,15 @@ class ListedApiTest {
   @CsvSource({
     "csi-health-model, io.github.csihealth.model.Claim",
     "csi-health-reconcile, io.github.csihealth.reconcile.Plan",
-    "csi-health-proto, io.github.csihealth.csi.HealthPoller",
+    "csi-health-grpc, io.github.csihealth.csi.HealthPoller",
+    "csi-health-mount, io.github.csihealth.csi.mount.MountHealth",
+    "csi-health-operator, io.github.csihealth.operator.HealthWatcher",
     "csi-health-runtime, io.github.csihealth.runtime.HealthMonitor",
     "csi-health-testkit, io.github.csihealth.testkit.ManualClock"
   })
   void listsAreComplete(String module, Class<?> oneOfItsTypes) throws IOException {
     String api =
-        "The public API of %s, without the classes made from csi.proto.\n".formatted(module)
+        "The public API of %s.\n".formatted(module)
             + PublicApi.types(oneOfItsTypes).map(ListedApiTest::described).collect(joining());
     Path list = ProjectFiles.ROOT.resolve("docs/api/" + module + ".txt");
     if (Boolean.getBoolean("api.update")) {

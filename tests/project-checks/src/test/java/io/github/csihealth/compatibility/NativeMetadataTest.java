@@ -25,13 +25,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The library's jars have the metadata that a native image needs. */
 class NativeMetadataTest {
   private static final NativeMetadata PROTO = new NativeMetadata(ROOT.resolve("csi-health-proto"));
+  private static final NativeMetadata GRPC = new NativeMetadata(ROOT.resolve("csi-health-grpc"));
 
   /** Without its entry, Jackson can write a value as an empty object. */
   @ParameterizedTest
   @CsvSource({
     "csi-health-model, io.github.csihealth.model.Claim",
     "csi-health-reconcile, io.github.csihealth.reconcile.Plan",
-    "csi-health-proto, io.github.csihealth.csi.HealthPoller",
+    "csi-health-grpc, io.github.csihealth.csi.HealthPoller",
+    "csi-health-mount, io.github.csihealth.csi.mount.MountHealth",
+    "csi-health-operator, io.github.csihealth.operator.HealthWatcher",
     "csi-health-runtime, io.github.csihealth.runtime.HealthMonitor"
   })
   void eachJsonValueHasAnEntry(String module, Class<?> oneOfItsTypes) throws IOException {
@@ -97,7 +100,7 @@ class NativeMetadataTest {
                 ".*\\.jctools\\..*(Fields?|NodeRef)|.*\\.RefCnt")
             .map(type -> entry(type.getName(), List.of("allDeclaredFields")));
 
-    PROTO.assertGenerated(
+    GRPC.assertGenerated(
         "transports",
         Stream.concat(handlers, queues)
             .flatMap(
@@ -105,7 +108,8 @@ class NativeMetadataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"csi-health-model", "csi-health-proto"})
+  @ValueSource(
+      strings = {"csi-health-model", "csi-health-proto", "csi-health-grpc", "csi-health-mount"})
   void noOtherEntryNamesSomethingThatIsGone(String module) throws IOException {
     new NativeMetadata(ROOT.resolve(module)).assertOtherEntriesExist();
   }

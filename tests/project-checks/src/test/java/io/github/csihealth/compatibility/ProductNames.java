@@ -8,7 +8,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Splitter;
 import io.github.csihealth.ProjectFiles;
 import io.github.csihealth.csi.HealthPoller;
+import io.github.csihealth.csi.mount.MountHealth;
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.operator.HealthWatcher;
 import io.github.csihealth.reconcile.Plan;
 import io.github.csihealth.runtime.HealthMonitor;
 import io.github.csihealth.testkit.ManualClock;
@@ -38,7 +40,13 @@ final class ProductNames {
     var product = new ProductNames();
     for (Class<?> oneOfAModule :
         List.of(
-            Claim.class, Plan.class, HealthPoller.class, HealthMonitor.class, ManualClock.class)) {
+            Claim.class,
+            Plan.class,
+            HealthPoller.class,
+            MountHealth.class,
+            HealthMonitor.class,
+            HealthWatcher.class,
+            ManualClock.class)) {
       PublicApi.types(oneOfAModule).forEach(product::addType);
     }
     product.addHealthMonitor();

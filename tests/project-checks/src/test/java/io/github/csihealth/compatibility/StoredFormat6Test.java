@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.operator.StoredReplacementTest;
 import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /**
- * The Events that commit e18fcb60 stored are continued; {@link StoredReplacementTest} has its
+ * The Events that commit e18fcb60 stored are continued; {@code StoredReplacementTest} has its
  * replacements. Clusters hold this fixture, so never change it: add another for a new format.
  */
 class StoredFormat6Test {
