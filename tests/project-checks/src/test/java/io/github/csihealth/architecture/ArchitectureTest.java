@@ -1,16 +1,24 @@
 package io.github.csihealth.architecture;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.github.csihealth.ProjectFiles;
+import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -24,10 +32,22 @@ class ArchitectureTest {
   private static final String RECONCILE = "io.github.csihealth.reconcile..";
   private static final String CSI = "io.github.csihealth.csi..";
   private static final String RUNTIME = "io.github.csihealth.runtime..";
+  private static final String MOUNT = "io.github.csihealth.csi.mount..";
+  private static final String OPERATOR = "io.github.csihealth.operator..";
   private static final String TESTKIT = "io.github.csihealth.testkit..";
   private static final String CLUSTER = "io.github.csihealth.testkit.cluster..";
   private static final String ARBITRARIES = "io.github.csihealth.testkit.arbitraries..";
   private static final String ASSERTIONS = "io.github.csihealth.testkit.assertions..";
+
+  /** The classes of the operator module that do its I/O. All its other classes are rules. */
+  private static final DescribedPredicate<HasName> OPERATOR_IO =
+      nameMatching(
+          ".*\\.operator\\.(HealthWatcher|VolumeReplacer|ActionChecker|ClusterReader|ClusterWatches"
+              + "|ReplacementChecker|WatcherListeners)(\\$.*)?");
+
+  /** The model, the engine and the operator's rules. */
+  private static final DescribedPredicate<JavaClass> CORE =
+      resideInAnyPackage(MODEL, RECONCILE, OPERATOR).and(not(OPERATOR_IO));
 
   /** Matches the start of the full name of a method or field that the core must not use. */
   private static final Pattern IMPURE =
@@ -97,6 +117,35 @@ class ArchitectureTest {
         .check(CLASSES);
   }
 
+  @Test
+  void noOtherModuleUsesTheOptionalOnes() {
+    for (String optional : List.of(MOUNT, OPERATOR)) {
+      noClasses()
+          .that()
+          .resideOutsideOfPackage(optional)
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage(optional)
+          .check(CLASSES);
+    }
+  }
+
+  @Test
+  void theRulesOfTheOperatorNeedNeitherTheRuntimeNorTheClassesThatRunThem() {
+    noClasses()
+        .that(CORE)
+        .should()
+        .dependOnClassesThat(resideInAnyPackage(RUNTIME, CSI, TESTKIT).or(OPERATOR_IO))
+        .check(CLASSES);
+  }
+
+  @Test
+  void theProtoModuleHasNoHandWrittenClass() throws IOException {
+    assertThat(ProjectFiles.under(ProjectFiles.ROOT.resolve("csi-health-proto/src/main/java")))
+        .map(file -> file.getFileName().toString())
+        .containsExactly("package-info.java");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "io.fabric8.., Fabric8|Fabric8Body|Fabric8OkHttp",
@@ -121,8 +170,7 @@ class ArchitectureTest {
   @Test
   void theCoreNeedsNoGrpcAndDoesNoInputOrOutput() {
     noClasses()
-        .that()
-        .resideInAnyPackage(MODEL, RECONCILE)
+        .that(CORE)
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(
@@ -133,8 +181,7 @@ class ArchitectureTest {
   @Test
   void theCoreReadsNoClock() {
     noClasses()
-        .that()
-        .resideInAnyPackage(MODEL, RECONCILE)
+        .that(CORE)
         .should()
         .callMethod(Instant.class, "now")
         .orShould()
@@ -150,8 +197,7 @@ class ArchitectureTest {
   @Test
   void theCoreIsDeterministicAndStartsNoThread() {
     noClasses()
-        .that()
-        .resideInAnyPackage(MODEL, RECONCILE)
+        .that(CORE)
         .should()
         .accessTargetWhere(
             DescribedPredicate.describe(

@@ -45,16 +45,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Each public method and constructor of the model and the engine rejects a null that its signature
- * forbids, and names the parameter. Guava's {@code NullPointerTester} does not check the name.
+ * Each public method and constructor of the model, the engine and the operator's rules rejects a
+ * null that its signature forbids, and names the parameter. Guava's {@code NullPointerTester} does
+ * not check the name.
  */
 class NullArgumentsTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
+  private static final String TYPES_WITH_IO = ".*\\.(HealthWatcher|VolumeReplacer).*";
 
   @ParameterizedTest
-  @ValueSource(strings = {"io.github.csihealth.model", "io.github.csihealth.reconcile"})
-  void eachForbiddenNullIsRejectedByName(String packageName) throws Exception {
-    assertThat(callsWithOneNull(packageName))
+  @ValueSource(strings = {"io.github.csihealth.model", "io.github.csihealth.(reconcile|operator)"})
+  void eachForbiddenNullIsRejectedByName(String packages) throws Exception {
+    assertThat(callsWithOneNull(packages))
         .filteredOn(call -> !call.isNullAllowed())
         .hasSizeGreaterThan(100)
         .filteredOn(call -> !call.isRejectedByName())
@@ -62,9 +64,9 @@ class NullArgumentsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"io.github.csihealth.model", "io.github.csihealth.reconcile"})
-  void eachAllowedNullIsAccepted(String packageName) throws Exception {
-    assertThat(callsWithOneNull(packageName))
+  @ValueSource(strings = {"io.github.csihealth.model", "io.github.csihealth.(reconcile|operator)"})
+  void eachAllowedNullIsAccepted(String packages) throws Exception {
+    assertThat(callsWithOneNull(packages))
         .filteredOn(Call::isNullAllowed)
         .isNotEmpty()
         .filteredOn(call -> call.thrown() != null)
@@ -83,9 +85,9 @@ class NullArgumentsTest {
     }
   }
 
-  private static List<Call> callsWithOneNull(String packageName) throws Exception {
+  private static List<Call> callsWithOneNull(String packages) throws Exception {
     var calls = new ArrayList<Call>();
-    for (Class<?> type : publicTypes(packageName)) {
+    for (Class<?> type : publicTypes(packages)) {
       for (Executable member : entryPoints(type)) {
         for (Parameter parameter : member.getParameters()) {
           if (!parameter.getType().isPrimitive()) {
@@ -97,9 +99,10 @@ class NullArgumentsTest {
     return calls;
   }
 
-  private static List<Class<?>> publicTypes(String packageName) throws IOException {
+  private static List<Class<?>> publicTypes(String packages) throws IOException {
     return ClassPath.from(NullArgumentsTest.class.getClassLoader()).getAllClasses().stream()
-        .filter(type -> type.getPackageName().equals(packageName))
+        .filter(type -> type.getPackageName().matches(packages))
+        .filter(type -> !type.getName().matches(TYPES_WITH_IO))
         .<Class<?>>map(ClassPath.ClassInfo::load)
         .filter(NullArgumentsTest::isPublic)
         .toList();

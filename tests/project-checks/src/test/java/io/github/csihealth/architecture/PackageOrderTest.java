@@ -91,11 +91,18 @@ class PackageOrderTest {
 
   @ParameterizedTest
   @FieldSource("MODULES")
-  void noModuleUsesTheInternalsOfAnother(String module) {
+  void aModuleUsesOnlyTheListedInternalsOfOthers(String module) throws IOException {
     JavaClasses classes = classesOf(module);
-    assertThat(classes.stream().flatMap(type -> type.getDirectDependenciesFromSelf().stream()))
-        .filteredOn(use -> isInternal(use.getTargetClass().getPackageName()))
-        .allMatch(use -> classes.contain(use.getTargetClass().getBaseComponentType().getName()));
+    Stream<String> used =
+        classes.stream()
+            .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+            .map(use -> use.getTargetClass().getBaseComponentType())
+            .filter(type -> isInternal(type.getPackageName()) && !classes.contain(type.getName()))
+            .map(JavaClass::getPackageName);
+
+    assertThat(used.distinct())
+        .as("the internal packages of other modules, which docs/architecture.md must list")
+        .containsExactlyInAnyOrderElementsOf(PackageTable.internalsUsedBy(module));
   }
 
   private static boolean isInternal(String packageName) {

@@ -27,8 +27,7 @@ record PackageTable(String module, List<Row> rows) {
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
   static List<PackageTable> readAll() throws IOException {
-    String page = Files.readString(ProjectFiles.ROOT.resolve("docs/architecture.md"));
-    List<String> paragraphs = Splitter.on("\n\n").splitToList(page);
+    List<String> paragraphs = Splitter.on("\n\n").splitToList(readPage());
     var tables = new ArrayList<PackageTable>();
     for (int i = 0; i < paragraphs.size(); i++) {
       Matcher caption = CAPTION.matcher(paragraphs.get(i));
@@ -40,6 +39,20 @@ record PackageTable(String module, List<Row> rows) {
       }
     }
     return tables;
+  }
+
+  /** The internal packages of other modules that the page allows this module to use. */
+  static List<String> internalsUsedBy(String module) throws IOException {
+    return readPage()
+        .lines()
+        .filter(line -> line.startsWith("- `" + module + "` uses "))
+        .flatMap(line -> codeIn(line).stream().skip(1))
+        .map(name -> "io.github.csihealth." + name)
+        .toList();
+  }
+
+  private static String readPage() throws IOException {
+    return Files.readString(ProjectFiles.ROOT.resolve("docs/architecture.md"));
   }
 
   private static Row row(String top, String line) {
