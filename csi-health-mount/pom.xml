@@ -60,5 +60,32 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <!-- ".ci/nightly safety-mutants" runs it. -->
+      <id>safety-mutations</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <executions>
+              <execution>
+                <id>probes</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <targetClasses>*.mount.ReadPolicy,*.mount.WriteProbe,*.mount.Watchdog*</targetClasses>
+                  <targetTests>*.mount.WriteProbeTest,*.mount.WatchdogTest,*.mount.QueuingDevicesTest,*.mount.DeviceStackTest,*.mount.BlockedCheckTest,*.mount.StuckIoTest</targetTests>
+                  <reportsDirectory>${project.build.directory}/pit-reports/probes</reportsDirectory>
+                  <mutationThreshold>0</mutationThreshold>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -163,5 +163,36 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <!-- ".ci/nightly operator-mutants" runs it. -->
+      <id>rule-mutations</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <executions>
+              <execution>
+                <id>rules</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <!-- These classes do the I/O, and these tests run them on a server. The profile above covers them. -->
+                  <excludedClasses>*.HealthWatcher*,*.VolumeReplacer*,*.ActionChecker*,*.ClusterReader*,*.ClusterWatches*,*.ReplacementChecker*,*.WatcherListeners*</excludedClasses>
+                  <excludedTestClasses combine.self="override">*.Watcher*,*.May*,*RealTest,*.AgesInTheTestkitTest,*.Fabric8*,*.ReplacementHistoryTest,*.ReplacementListsTest,*.TrustWithoutHeartbeatTest,*.VolumeReplacerTest,*.WorkloadClaimsTest</excludedTestClasses>
+                  <!-- As for the engine, whose test helpers have MutationDiscovery. -->
+                  <excludedGroups>slow,nightly,exhaustive</excludedGroups>
+                  <jvmArgs combine.children="append">
+                    <value>-Djunit.jupiter.extensions.autodetection.enabled=true</value>
+                  </jvmArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

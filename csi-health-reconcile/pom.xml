@@ -49,10 +49,6 @@
             <jvmArgs combine.children="append">
               <!-- Enables MutationDiscovery. -->
               <value>-Djunit.jupiter.extensions.autodetection.enabled=true</value>
-              <!-- Any failure kills a mutant, so the smallest one is of no use. -->
-              <value>-Djqwik.shrinking.default=OFF</value>
-              <!-- No database, which jqwik would rewrite for each test that PIT runs. -->
-              <value>-Djqwik.database=</value>
               <value>-Djava.util.logging.config.file=${project.basedir}/src/test/resources/mutation-logging.properties</value>
             </jvmArgs>
           </configuration>
