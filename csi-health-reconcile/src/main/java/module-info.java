@@ -22,5 +22,6 @@ module io.github.csihealth.reconcile {
   exports io.github.csihealth.reconcile.internal.objects to
       io.github.csihealth.operator;
   exports io.github.csihealth.reconcile.internal.queue to
-      io.github.csihealth.operator;
+      io.github.csihealth.operator,
+      io.github.csihealth.runtime;
 }

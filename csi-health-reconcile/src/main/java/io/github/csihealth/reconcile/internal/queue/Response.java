@@ -42,8 +42,10 @@ public record Response(int status, Map<String, List<String>> headers, String bod
   /** The status codes with which mocks deny a request, even if they send no {@code Status}. */
   private static final Set<Integer> DENIALS_OF_MOCKS = Set.of(403, 429);
 
+  /** The names that the API server or a proxy gives to a user without valid credentials. */
   private static final Pattern ANONYMOUS =
       Pattern.compile("\"system:(anonymous|unauthenticated)\"");
+
   private static final Pattern ADMISSION =
       Pattern.compile("admission webhook|failed calling webhook|AdmissionPolicy");
   private static final Pattern RBAC = Pattern.compile("cannot \\w+ resource");
@@ -95,7 +97,7 @@ public record Response(int status, Map<String, List<String>> headers, String bod
 
   /** Returns the object or list that the API server sent; a missing node for any other response. */
   public JsonNode object() {
-    return objectOrMissing(json());
+    return objectOrList(json());
   }
 
   /**
@@ -104,16 +106,35 @@ public record Response(int status, Map<String, List<String>> headers, String bod
    */
   public JsonNode objectWithoutManagedFields() {
     try {
-      return objectOrMissing(WITHOUT_MANAGED_FIELDS.readTree(body));
+      return objectOrList(WITHOUT_MANAGED_FIELDS.readTree(body));
     } catch (JsonProcessingException e) {
       return MissingNode.getInstance();
     }
   }
 
-  private JsonNode objectOrMissing(JsonNode json) {
-    boolean isObjectOrList = json.has("metadata") || json.has("items");
-    boolean isStatus = json.path("kind").asText().equals("Status");
-    return isSuccess() && isObjectOrList && !isStatus ? json : MissingNode.getInstance();
+  /**
+   * Returns the single object that the API server sent; a missing node for any other response.
+   *
+   * @param neededField the field that the caller reads. An object with this field is accepted even
+   *     without metadata, which a mock server may omit
+   */
+  public JsonNode objectWith(String neededField) {
+    JsonNode json = json();
+    boolean hasContent = json.path("metadata").isObject() || json.path(neededField).isObject();
+    return hasContent ? unlessError(json) : MissingNode.getInstance();
+  }
+
+  private JsonNode objectOrList(JsonNode json) {
+    boolean hasContent = json.has("metadata") || json.has("items");
+    return hasContent ? unlessError(json) : MissingNode.getInstance();
+  }
+
+  private JsonNode unlessError(JsonNode json) {
+    return isSuccess() && !isStatus(json) ? json : MissingNode.getInstance();
+  }
+
+  private static boolean isStatus(JsonNode json) {
+    return json.path("kind").asText().equals("Status");
   }
 
   /**
@@ -126,21 +147,26 @@ public record Response(int status, Map<String, List<String>> headers, String bod
   }
 
   /**
-   * Whether the API server says that this object does not exist. The body must name the object,
-   * which a 404 from a gateway does not.
+   * Whether the API server says that an object with this name does not exist. The body must name
+   * the object, which a 404 from a gateway does not.
    */
+  public boolean isNotFound(String name) {
+    return status == 404 && json().at("/details/name").asText().equals(name);
+  }
+
+  /** Like {@link #isNotFound(String)}, but the body must also name the resource, such as "pods". */
   public boolean isNotFound(String resource, String name) {
-    if (status != 404) {
-      return false;
-    }
-    JsonNode details = json().path("details");
-    return details.path("kind").asText().equals(resource)
-        && details.path("name").asText().equals(name);
+    return isNotFound(name) && json().at("/details/kind").asText().equals(resource);
   }
 
   /** Whether the body is HTML, which only a gateway or proxy sends. */
   public boolean isWebPage() {
-    return body.stripLeading().startsWith("<");
+    return isHtml(body);
+  }
+
+  /** Whether a body, or the message that was taken from it, is HTML. */
+  public static boolean isHtml(String text) {
+    return text.stripLeading().startsWith("<");
   }
 
   /**
@@ -149,10 +175,7 @@ public record Response(int status, Map<String, List<String>> headers, String bod
    */
   public boolean hasStatusObject() {
     JsonNode json = json();
-    return json.path("kind").asText().equals("Status")
-        || json.has("message")
-        || json.has("reason")
-        || json.has("details");
+    return isStatus(json) || json.has("message") || json.has("reason") || json.has("details");
   }
 
   /** Whether the status code is that of a rejected request, whoever has sent it. */
@@ -169,7 +192,15 @@ public record Response(int status, Map<String, List<String>> headers, String bod
   }
 
   private boolean isUnauthenticated() {
-    return status == 401 || (status == 403 && ANONYMOUS.matcher(message()).find());
+    return isUnauthenticated(status, message());
+  }
+
+  /**
+   * Whether an error means that the API server did not accept the credentials. That is so for a
+   * 401, and for a 403 after the server treated the request as anonymous.
+   */
+  public static boolean isUnauthenticated(int status, String message) {
+    return status == 401 || (status == 403 && ANONYMOUS.matcher(message).find());
   }
 
   /**

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Ascii;
 import io.github.csihealth.model.KubernetesJson;
 import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.reconcile.internal.queue.Response;
 import io.github.csihealth.runtime.internal.supervision.Log;
 import java.time.Duration;
 
@@ -49,6 +50,6 @@ public record ErrorResponse(int status, String message, Duration retryAfter) {
 
   /** Whether the message is HTML, which only a gateway or proxy sends. */
   public boolean isWebPage() {
-    return Log.oneLine(message).startsWith("<");
+    return Response.isHtml(Log.oneLine(message));
   }
 }
