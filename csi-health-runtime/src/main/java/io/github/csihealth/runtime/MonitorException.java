@@ -1,5 +1,8 @@
 package io.github.csihealth.runtime;
 
+import static java.util.Objects.requireNonNull;
+
+import io.github.csihealth.runtime.internal.supervision.Log;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +29,27 @@ public final class MonitorException extends Exception {
   private final Reason reason;
   private final String problem;
 
-  MonitorException(Reason reason, String problem, String message, @Nullable Throwable cause) {
-    super(message, cause);
+  private MonitorException(
+      Reason reason, String problem, String advice, @Nullable Throwable cause) {
+    super(problem + ": " + advice, cause);
     this.reason = reason;
     this.problem = problem;
+  }
+
+  /**
+   * Returns an exception like those of a monitor. Use it to test your {@linkplain
+   * HealthMonitor.Builder#onFailure failure callback}.
+   *
+   * @param problem what went wrong. Line breaks are replaced with spaces
+   * @param advice how to fix the problem
+   */
+  public static MonitorException of(
+      Reason reason, String problem, String advice, @Nullable Throwable cause) {
+    return new MonitorException(
+        requireNonNull(reason, "reason"),
+        Log.oneLine(requireNonNull(problem, "problem")),
+        requireNonNull(advice, "advice"),
+        cause);
   }
 
   /** Returns the kind of failure. */

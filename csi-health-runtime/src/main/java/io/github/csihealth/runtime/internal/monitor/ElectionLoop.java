@@ -1,5 +1,6 @@
 package io.github.csihealth.runtime.internal.monitor;
 
+import io.github.csihealth.runtime.MonitorException;
 import io.github.csihealth.runtime.ProbeResult;
 import io.github.csihealth.runtime.internal.election.Candidate;
 import io.github.csihealth.runtime.internal.election.ElectionSettings;
@@ -53,7 +54,7 @@ final class ElectionLoop {
   }
 
   /** Competes and leads until the thread is interrupted, or a term fails. */
-  void compete() throws MonitorFailure, InterruptedException {
+  void compete() throws MonitorException, InterruptedException {
     while (true) {
       Optional<String> yieldReason = acquireAndLead();
       // Log only now that the Lease is released, because the logger may be what has stalled.
@@ -72,7 +73,7 @@ final class ElectionLoop {
    *
    * @return why this replica has yielded, or empty if the Lease was lost
    */
-  private Optional<String> acquireAndLead() throws MonitorFailure, InterruptedException {
+  private Optional<String> acquireAndLead() throws MonitorException, InterruptedException {
     // The callback needs the term, which exists only after the elector has won.
     AtomicReference<@Nullable TermThread> startedTerm = new AtomicReference<>();
     Runnable onLost = () -> handleLostLease(startedTerm);
@@ -118,7 +119,7 @@ final class ElectionLoop {
    * @return why the leader must yield, or empty if the Lease was lost
    */
   private Optional<String> superviseTerm(TermThread term, LeaderElector elector)
-      throws MonitorFailure, InterruptedException {
+      throws MonitorException, InterruptedException {
     while (true) {
       boolean hasEnded = term.awaitEnd(election.retryPeriod());
       if (hasEnded || !elector.isHeld()) {

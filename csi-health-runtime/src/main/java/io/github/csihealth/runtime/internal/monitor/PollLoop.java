@@ -1,6 +1,7 @@
 package io.github.csihealth.runtime.internal.monitor;
 
 import com.google.common.collect.Sets;
+import io.github.csihealth.runtime.MonitorException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -30,7 +31,7 @@ final class PollLoop {
 
   /** Polls until the thread is interrupted. */
   @SuppressWarnings("try") // The task is supervised until it is closed.
-  void run() throws MonitorFailure, InterruptedException {
+  void run() throws MonitorException, InterruptedException {
     try (var _ = context.beginTask()) {
       while (true) {
         context.reportProgress();
@@ -47,7 +48,7 @@ final class PollLoop {
   }
 
   /** Polls all volumes, and returns the pause until the next poll. */
-  private Duration pollOnce() throws MonitorFailure, InterruptedException {
+  private Duration pollOnce() throws MonitorException, InterruptedException {
     Instant start = Instant.now();
     List<String> handles = context.volumes();
     Source.Poll poll;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.runtime.MonitorException;
 import io.github.csihealth.runtime.internal.supervision.Causes;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,7 @@ public abstract class Source {
   /** Polls for one term. The term's thread polls, and the thread of the PV watch passes in PVs. */
   interface Poller {
     /** Polls once for these volume handles, and passes the reports to the term. */
-    Poll poll(List<String> handles) throws MonitorFailure, InterruptedException;
+    Poll poll(List<String> handles) throws MonitorException, InterruptedException;
 
     default void observeVolume(PersistentVolume volume, JsonNode json) {}
 

@@ -1,6 +1,7 @@
 package io.github.csihealth.runtime.internal.monitor;
 
 import io.github.csihealth.reconcile.ClaimHealthController;
+import io.github.csihealth.runtime.MonitorException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -30,7 +31,7 @@ final class TermRunner {
    *
    * @param mayWrite checked before each request of the term's controller
    */
-  void runTerm(BooleanSupplier mayWrite) throws MonitorFailure, InterruptedException {
+  void runTerm(BooleanSupplier mayWrite) throws MonitorException, InterruptedException {
     ClaimHealthController controller = controllerOptions.build();
     try (var term = new Term(settings, controller, metrics, mayWrite)) {
       current.set(term);

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.csihealth.runtime.MonitorException;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import io.github.csihealth.runtime.internal.supervision.Threads;
 import java.time.Duration;
@@ -64,7 +65,7 @@ final class TermThread {
   }
 
   /** Throws the failure that has ended the term, if there is one. */
-  void rethrowFailure() throws MonitorFailure, InterruptedException {
+  void rethrowFailure() throws MonitorException, InterruptedException {
     if (!task.isDone()) {
       return;
     }
@@ -72,7 +73,7 @@ final class TermThread {
       task.get();
     } catch (ExecutionException e) {
       Throwable cause = requireNonNull(e.getCause());
-      Throwables.throwIfInstanceOf(cause, MonitorFailure.class);
+      Throwables.throwIfInstanceOf(cause, MonitorException.class);
       Throwables.throwIfUnchecked(cause);
       // Otherwise the term was interrupted because the Lease is lost, which is no failure.
     }
