@@ -8,6 +8,7 @@
  * create a {@link io.github.csihealth.model.VolumeHealthReport}. The package {@link
  * io.github.csihealth.model} lists the other types by task.
  */
+@SuppressWarnings("module") // The modules that the qualified export names are built later.
 module io.github.csihealth.model {
   requires static transitive org.jspecify;
   requires static com.google.errorprone.annotations; // Comes with Guava.
@@ -17,6 +18,10 @@ module io.github.csihealth.model {
   uses com.fasterxml.jackson.core.JsonFactory;
 
   exports io.github.csihealth.model;
+  exports io.github.csihealth.model.internal.json to
+      io.github.csihealth.operator,
+      io.github.csihealth.reconcile,
+      io.github.csihealth.testkit;
 
   // For the mappers and other reflection-based tools of users.
   opens io.github.csihealth.model;

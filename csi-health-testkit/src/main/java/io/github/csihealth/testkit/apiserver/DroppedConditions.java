@@ -1,7 +1,7 @@
 package io.github.csihealth.testkit.apiserver;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static io.github.csihealth.testkit.internal.JsonTrees.properties;
+import static io.github.csihealth.model.internal.json.JsonTrees.properties;
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import com.fasterxml.jackson.databind.JsonNode;

@@ -1,8 +1,8 @@
 package io.github.csihealth.testkit.apiserver;
 
+import static io.github.csihealth.model.internal.json.JsonTrees.arrayAt;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.PODS;
-import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;

@@ -1,11 +1,11 @@
 package io.github.csihealth.testkit.apiserver;
 
+import static io.github.csihealth.model.internal.json.JsonTrees.arrayAt;
+import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
+import static io.github.csihealth.model.internal.json.JsonTrees.properties;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.PODS;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.STATEFUL_SETS;
-import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
-import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
-import static io.github.csihealth.testkit.internal.JsonTrees.properties;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;

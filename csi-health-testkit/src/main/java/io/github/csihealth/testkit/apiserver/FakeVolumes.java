@@ -1,9 +1,9 @@
 package io.github.csihealth.testkit.apiserver;
 
+import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.VOLUMES;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.volumeNameOf;
-import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;

@@ -1,6 +1,6 @@
 package io.github.csihealth.testkit.arbitraries;
 
-import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
+import static io.github.csihealth.model.internal.json.JsonTrees.arrayAt;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.testkit.internal.pods.PodManifests;

@@ -1,6 +1,6 @@
 package io.github.csihealth.testkit.arbitraries;
 
-import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;

@@ -1,6 +1,6 @@
 package io.github.csihealth.testkit.cluster;
 
-import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 import static io.github.csihealth.testkit.internal.VolumeObjects.NODE_LOST_REASON;
 import static io.github.csihealth.testkit.internal.VolumeObjects.PROTECTION_FINALIZER;
 import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_NAMESPACE;

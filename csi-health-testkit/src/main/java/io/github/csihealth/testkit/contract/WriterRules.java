@@ -1,12 +1,12 @@
 package io.github.csihealth.testkit.contract;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
+import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 import static io.github.csihealth.testkit.contract.ContractRule.CLOCK_SKEW_IS_TOLERATED;
 import static io.github.csihealth.testkit.contract.ContractRule.OTHER_FIELDS_ARE_KEPT;
 import static io.github.csihealth.testkit.contract.ContractRule.RECOVERIES_MOVE_THE_TIME;
 import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH_IS_NOT_WRITTEN;
 import static io.github.csihealth.testkit.contract.ContractRule.WRITES_HAVE_A_PRECONDITION;
-import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
 
 import io.github.csihealth.model.Health;
 import io.github.csihealth.model.HealthCondition;

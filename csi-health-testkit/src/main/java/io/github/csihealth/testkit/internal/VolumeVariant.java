@@ -1,7 +1,7 @@
 package io.github.csihealth.testkit.internal;
 
-import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
-import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import static io.github.csihealth.model.internal.json.JsonTrees.arrayAt;
+import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.contract;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static io.github.csihealth.model.KubernetesVersion.V1_38;
+import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 import static io.github.csihealth.testkit.contract.ApiRequests.MERGE_PATCH;
 import static io.github.csihealth.testkit.contract.ContractRule.OTHER_FIELDS_ARE_KEPT;
 import static io.github.csihealth.testkit.contract.ContractRule.RECOVERY_CLEARS_CONDITIONS;
@@ -10,7 +11,6 @@ import static io.github.csihealth.testkit.contract.ContractRule.WRITES_HAVE_A_PR
 import static io.github.csihealth.testkit.contract.FunctionContractRuns.DEFAULTS;
 import static io.github.csihealth.testkit.contract.FunctionContractRuns.runOnCsiNodes;
 import static io.github.csihealth.testkit.contract.FunctionContractRuns.runOnPods;
-import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;

@@ -1,8 +1,8 @@
 package io.github.csihealth.operator.internal.replace;
 
+import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
+import static io.github.csihealth.model.internal.json.JsonTrees.properties;
 import static io.github.csihealth.operator.internal.objects.StorageClassFields.NO_CLASS;
-import static io.github.csihealth.reconcile.internal.objects.JsonTrees.objectAt;
-import static io.github.csihealth.reconcile.internal.objects.JsonTrees.properties;
 import static io.github.csihealth.reconcile.internal.objects.ObjectFields.isTerminating;
 
 import com.fasterxml.jackson.databind.JsonNode;

@@ -1,7 +1,7 @@
 package io.github.csihealth.operator.internal.replace;
 
+import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 import static io.github.csihealth.operator.internal.objects.StorageClassFields.NO_CLASS;
-import static io.github.csihealth.reconcile.internal.objects.JsonTrees.objectAt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;

@@ -1,5 +1,6 @@
 package io.github.csihealth.operator.internal.replace;
 
+import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 import static io.github.csihealth.operator.internal.replace.RecordAnnotation.AWAITING_READY;
 import static io.github.csihealth.operator.internal.replace.RecordAnnotation.CLAIM;
 import static io.github.csihealth.operator.internal.replace.RecordAnnotation.DELETION;
@@ -8,7 +9,6 @@ import static io.github.csihealth.operator.internal.replace.RecordAnnotation.EVI
 import static io.github.csihealth.operator.internal.replace.RecordAnnotation.SINCE;
 import static io.github.csihealth.operator.internal.replace.RecordAnnotation.WAITING_SINCE;
 import static io.github.csihealth.operator.internal.replace.RecordAnnotation.WORKLOAD;
-import static io.github.csihealth.reconcile.internal.objects.JsonTrees.objectAt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;

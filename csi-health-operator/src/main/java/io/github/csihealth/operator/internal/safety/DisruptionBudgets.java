@@ -1,6 +1,6 @@
 package io.github.csihealth.operator.internal.safety;
 
-import static io.github.csihealth.reconcile.internal.objects.JsonTrees.properties;
+import static io.github.csihealth.model.internal.json.JsonTrees.properties;
 import static io.github.csihealth.reconcile.internal.objects.ObjectFields.elements;
 
 import com.fasterxml.jackson.databind.JsonNode;

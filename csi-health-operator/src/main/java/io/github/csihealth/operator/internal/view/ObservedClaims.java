@@ -1,6 +1,6 @@
 package io.github.csihealth.operator.internal.view;
 
-import static io.github.csihealth.reconcile.internal.objects.JsonTrees.properties;
+import static io.github.csihealth.model.internal.json.JsonTrees.properties;
 import static io.github.csihealth.reconcile.internal.objects.ObjectKeys.key;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.toUnmodifiableMap;

@@ -1,6 +1,6 @@
 package io.github.csihealth.reconcile.internal.events;
 
-import static io.github.csihealth.reconcile.internal.objects.JsonTrees.objectAt;
+import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;

@@ -1,6 +1,6 @@
 package io.github.csihealth.testkit.internal.writer;
 
-import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 import static java.net.HttpURLConnection.HTTP_BAD_REQUEST;
 
 import com.fasterxml.jackson.databind.JsonNode;

@@ -1,6 +1,6 @@
 package io.github.csihealth.testkit.internal.apiserver.base;
 
-import static io.github.csihealth.testkit.internal.JsonTrees.properties;
+import static io.github.csihealth.model.internal.json.JsonTrees.properties;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;

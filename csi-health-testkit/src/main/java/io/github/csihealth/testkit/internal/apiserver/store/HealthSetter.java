@@ -2,7 +2,7 @@ package io.github.csihealth.testkit.internal.apiserver.store;
 
 import static com.google.common.base.Preconditions.checkState;
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
-import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;

@@ -1,7 +1,7 @@
 package io.github.csihealth.testkit.internal.apiserver.store;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
-import static io.github.csihealth.testkit.internal.JsonTrees.properties;
+import static io.github.csihealth.model.internal.json.JsonTrees.properties;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;

@@ -1,7 +1,8 @@
-package io.github.csihealth.reconcile.internal.objects;
+package io.github.csihealth.model.internal.json;
 
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.AbstractCollection;
@@ -29,6 +30,18 @@ public final class JsonTrees {
     return asObject(node, pointer);
   }
 
+  /**
+   * Returns the array at a JSON pointer, and creates it and the objects on the way if they are
+   * missing or null. It replaces {@code withArray}, which before Jackson 2.14 treats a pointer as a
+   * field name.
+   */
+  public static ArrayNode arrayAt(JsonNode root, String pointer) {
+    int lastSlash = pointer.lastIndexOf('/');
+    ObjectNode parent = objectAt(root, pointer.substring(0, lastSlash));
+    String name = pointer.substring(lastSlash + 1);
+    return parent.hasNonNull(name) ? parent.withArray(name) : parent.putArray(name);
+  }
+
   private static ObjectNode asObject(JsonNode node, String pointer) {
     if (node instanceof ObjectNode object) {
       return object;
@@ -41,7 +54,7 @@ public final class JsonTrees {
   public static Collection<Map.Entry<String, JsonNode>> properties(JsonNode node) {
     return new AbstractCollection<>() {
       @Override
-      @SuppressWarnings("deprecation") // Its successor needs Jackson 2.15.
+      @SuppressWarnings("deprecation") // The replacement, properties(), needs Jackson 2.15.
       public Iterator<Map.Entry<String, JsonNode>> iterator() {
         return node.fields();
       }

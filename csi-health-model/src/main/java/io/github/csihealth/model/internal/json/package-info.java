@@ -1,0 +1,7 @@
+/**
+ * Helpers for Jackson's trees that several modules share. Not API; may change in any release.
+ *
+ * <p>Tests: {@code JsonTreesTest}.
+ */
+@org.jspecify.annotations.NullMarked
+package io.github.csihealth.model.internal.json;
