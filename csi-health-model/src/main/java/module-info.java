@@ -21,6 +21,7 @@ module io.github.csihealth.model {
   exports io.github.csihealth.model.internal.json to
       io.github.csihealth.operator,
       io.github.csihealth.reconcile,
+      io.github.csihealth.runtime,
       io.github.csihealth.testkit;
 
   // For the mappers and other reflection-based tools of users.

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.deser.std.JsonNodeDeserializer;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.internal.json.ManagedFieldsOption;
 import java.io.IOException;
 import java.util.ArrayDeque;
 
@@ -26,12 +27,6 @@ final class BoundedTrees extends JsonDeserializer<JsonNode> {
    * PVs and pods. Those objects can then be copied and printed even on a thread with a small stack.
    */
   private static final int MAX_DEPTH_OF_MANAGED_FIELDS = 100;
-
-  /**
-   * If a reader has an attribute with this name, its trees have empty {@code managedFields}. The
-   * engine and the runtime set it. It is not part of the API, so each of them repeats the name.
-   */
-  private static final String SKIP_MANAGED_FIELDS = "csihealth.skipManagedFields";
 
   /** A longer number is read as a string, because converting it would take quadratic time. */
   private static final int MAX_NUMBER_LENGTH = 1000;
@@ -84,7 +79,7 @@ final class BoundedTrees extends JsonDeserializer<JsonNode> {
   private static int levelsBelow(
       OpenContainer parent, JsonParser parser, DeserializationContext context) throws IOException {
     String name = parser.currentName();
-    if ("managedFields".equals(name) && context.getAttribute(SKIP_MANAGED_FIELDS) != null) {
+    if ("managedFields".equals(name) && ManagedFieldsOption.isSkipping(context)) {
       return 0;
     }
     if ("fieldsV1".equals(name)) {

@@ -1,7 +1,7 @@
 /**
  * Helpers for Jackson's trees that several modules share. Not API; may change in any release.
  *
- * <p>Tests: {@code JsonTreesTest}.
+ * <p>Tests: {@code JsonTreesTest} and {@code ManagedFieldsOptionTest}.
  */
 @org.jspecify.annotations.NullMarked
 package io.github.csihealth.model.internal.json;

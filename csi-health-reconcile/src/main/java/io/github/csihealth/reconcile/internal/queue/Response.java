@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Comparators;
 import io.github.csihealth.model.KubernetesJson;
+import io.github.csihealth.model.internal.json.ManagedFieldsOption;
 import io.github.csihealth.reconcile.ApiAnswer;
 import java.time.Duration;
 import java.util.List;
@@ -52,9 +53,8 @@ public record Response(int status, Map<String, List<String>> headers, String bod
   private static final ObjectMapper JSON =
       KubernetesJson.newMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-  /** The model's {@code BoundedTrees} defines this attribute. */
   private static final ObjectReader WITHOUT_MANAGED_FIELDS =
-      JSON.reader().withAttribute("csihealth.skipManagedFields", true);
+      ManagedFieldsOption.skippingReader(JSON);
 
   public static Response of(ApiAnswer answer) {
     return new Response(answer.status(), answer.headers(), answer.body());
