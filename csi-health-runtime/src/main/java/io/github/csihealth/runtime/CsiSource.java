@@ -84,14 +84,29 @@ public final class CsiSource {
   /**
    * Returns a source that polls the controller plugin on this channel. Close the channel yourself,
    * after the monitor.
+   *
+   * @throws IllegalStateException if {@code csi-health-grpc} is missing from your dependencies
    */
   public static CsiSource of(Channel channel) {
+    requireGrpcModule();
     return new CsiSource(
         requireNonNull(channel, "channel"),
         UnaryOperator.identity(),
         /* perVolumeInterval= */ Optional.empty(),
         /* usesVolumeSecrets= */ false,
         /* listSecret= */ Optional.empty());
+  }
+
+  /** Fails fast if the optional dependency is missing. Otherwise the monitor would fail later. */
+  private static void requireGrpcModule() {
+    try {
+      // A class literal loads the class, and needs no reflection metadata in a native image.
+      var _ = HealthPoller.class;
+    } catch (NoClassDefFoundError e) {
+      throw new IllegalStateException(
+          "CsiSource cannot find HealthPoller. Add io.github.csihealth:csi-health-grpc to your dependencies",
+          e);
+    }
   }
 
   /**
