@@ -1,7 +1,5 @@
 package io.github.csihealth.operator;
 
-import static java.util.Objects.requireNonNull;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Sets;
 import com.google.errorprone.annotations.CheckReturnValue;
@@ -13,16 +11,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Lists that you have just read from the API server, for {@link ClusterView#checkReplacement}.
- * Start with {@link #EMPTY}, and add the lists that {@link ClusterView#neededList} names. A
- * snapshot is immutable.
+ * Lists that were just read from the API server, for {@link ClusterView#checkReplacement}. {@link
+ * ReplacementChecker} starts with {@link #EMPTY}, and adds the lists that {@link
+ * ClusterView#neededList} names. A snapshot is immutable.
  */
 @CheckReturnValue
 final class ClusterSnapshot {
 
   /**
    * The kinds of Kubernetes object that a {@link ClusterView} and its decisions use, in the order
-   * in which to list them for a snapshot. Later versions may add kinds.
+   * in which to list them for a snapshot.
    */
   enum Resource {
     /** The heartbeats: Leases with the label {@link Heartbeat#LABEL}. */
@@ -67,12 +65,10 @@ final class ClusterSnapshot {
   /**
    * Returns a copy of this snapshot with one more list.
    *
-   * @param objects the items of all pages of the list. They are not copied, so do not modify them
-   *     afterwards
+   * @param objects the items of all pages of the list. They are not copied, so they must not be
+   *     modified afterwards
    */
   ClusterSnapshot with(Resource resource, List<JsonNode> objects) {
-    requireNonNull(resource, "resource");
-    requireNonNull(objects, "objects");
     var more = new HashMap<>(lists);
     more.put(resource, List.copyOf(objects));
     return new ClusterSnapshot(more, forbidden);
@@ -82,7 +78,6 @@ final class ClusterSnapshot {
    * Returns a copy of this snapshot that records that RBAC does not allow listing this resource.
    */
   ClusterSnapshot withForbidden(Resource resource) {
-    requireNonNull(resource, "resource");
     return new ClusterSnapshot(lists, Set.copyOf(Sets.union(forbidden, Set.of(resource))));
   }
 

@@ -51,9 +51,9 @@ import java.util.function.Supplier;
  *
  * <p>The view needs the PersistentVolumes (PVs), and the PersistentVolumeClaims (PVCs) of the
  * cluster or of {@linkplain #setNamespaces some namespaces}. For {@link #ofPods}, it also needs
- * pods, CSINodes and heartbeats. Pass the objects of each list to {@link #observe(Resource,
- * JsonNode, Instant) observe} between {@link #listStarted} and {@link #listEnded}, and then each
- * watch event to {@code observe} or {@link #forget forget}.
+ * pods, CSINodes and heartbeats. {@link ClusterWatches} passes the objects of each list to {@link
+ * #observe(Resource, JsonNode, Instant) observe} between {@link #listStarted} and {@link
+ * #listEnded}, and then each watch event to {@code observe} or {@link #forget forget}.
  */
 @CheckReturnValue
 final class ClusterView {
@@ -73,13 +73,11 @@ final class ClusterView {
    *
    * @param trustedNamespaces the namespaces in which the health monitors run. Heartbeats elsewhere
    *     are not trusted; see {@link Freshness#of}
-   * @param settleTime how long a driver's other volumes must be stable after an outage, such as 10
-   *     minutes. Make it longer than the longest gap between two recoveries at the end of an
-   *     outage, including the health monitor's poll interval
+   * @param settleTime how long a driver's other volumes must be stable after an outage; see {@link
+   *     HealthWatcher.Builder#settleTime}
    * @throws IllegalArgumentException if {@code settleTime} is negative
    */
   ClusterView(Set<String> trustedNamespaces, Duration settleTime) {
-    requireNonNull(trustedNamespaces, "trustedNamespaces");
     requireNonNull(settleTime, "settleTime");
     this.settleTime = Timeline.capped(settleTime);
     options = new ViewOptions(trustedNamespaces);
@@ -93,24 +91,23 @@ final class ClusterView {
   }
 
   /**
-   * Declares that you pass only the PVCs and pods of these namespaces. Call this before the first
+   * Limits the view to the PVCs and pods of these namespaces. It must be called before the first
    * list. A query about another namespace then throws an {@link IllegalArgumentException}.
    */
   synchronized void setNamespaces(Set<String> namespaces) {
-    requireNonNull(namespaces, "namespaces");
     options.setWatchedNamespaces(namespaces);
   }
 
   /**
-   * Declares that RBAC does not allow you to list PVs. The provisioner annotation of a PVC then
-   * stands in for its driver, and no volume may be replaced.
+   * Declares that RBAC does not allow listing PVs. The provisioner annotation of a PVC then stands
+   * in for its driver, and no volume may be replaced.
    */
   synchronized void setVolumesForbidden() {
     options.setVolumesForbidden();
   }
 
   /**
-   * Declares that RBAC does not allow you to watch CSINodes. A pod on a node is then never reported
+   * Declares that RBAC does not allow watching CSINodes. A pod on a node is then never reported
    * healthy, because that node may have reported a fault of the storage backend. This does not
    * affect replacement decisions, which take CSINodes from a {@link ClusterSnapshot}.
    */
@@ -123,7 +120,6 @@ final class ClusterView {
    * those that Kubernetes' own sidecar monitors.
    */
   synchronized void setDriversWithoutHeartbeat(Set<String> drivers) {
-    requireNonNull(drivers, "drivers");
     options.setDriversWithoutHeartbeat(drivers);
   }
 
@@ -134,32 +130,26 @@ final class ClusterView {
    * @param drivers the driver names; the empty name stands for volumes without a CSI driver
    */
   synchronized void setUnmonitoredDrivers(Set<String> drivers) {
-    requireNonNull(drivers, "drivers");
     options.setUnmonitoredDrivers(drivers);
   }
 
   /**
-   * Records that a list or relist begins. Call this before you pass its objects, because changes
-   * before a list may have been missed.
+   * Records that a list or relist begins. It must be called before the list's objects are observed,
+   * because changes before a list may have been missed.
    *
    * @param namespace the namespace that is listed; empty for a cluster-wide list
    */
   synchronized void listStarted(Resource resource, String namespace) {
-    requireNonNull(resource, "resource");
-    requireNonNull(namespace, "namespace");
     lists.start(resource, namespace);
   }
 
   /**
-   * Records that a list has ended. Call this after you have passed its last object, and have called
-   * {@link #forget forget} for the objects that it no longer has.
+   * Records that a list has ended. It must be called after the list's last object is observed, and
+   * after {@link #forget forget} for the objects that the list lacks.
    *
    * @param namespace the namespace that is listed; empty for a cluster-wide list
    */
   synchronized void listEnded(Resource resource, String namespace, Instant now) {
-    requireNonNull(resource, "resource");
-    requireNonNull(namespace, "namespace");
-    requireNonNull(now, "now");
     boolean isRelist = lists.hasCompleted(resource, namespace);
     lists.complete(resource, namespace);
     if (isRelist && resource == Resource.CLAIMS) {
@@ -174,9 +164,6 @@ final class ClusterView {
    * @param object the object as the API server returned it
    */
   synchronized void observe(Resource resource, JsonNode object, Instant now) {
-    requireNonNull(resource, "resource");
-    requireNonNull(object, "object");
-    requireNonNull(now, "now");
     String namespace = ObjectFields.namespace(object);
     Delivery delivery = lists.isInProgress(resource, namespace) ? Delivery.LIST : Delivery.WATCH;
     String name = ObjectFields.name(object);
@@ -262,10 +249,6 @@ final class ClusterView {
    * @param namespace the object's namespace; empty if it is cluster-scoped
    */
   synchronized void forget(Resource resource, String namespace, String name, Instant now) {
-    requireNonNull(resource, "resource");
-    requireNonNull(namespace, "namespace");
-    requireNonNull(name, "name");
-    requireNonNull(now, "now");
     String key = key(namespace, name);
     switch (resource) {
       case CLAIMS -> {
@@ -288,11 +271,11 @@ final class ClusterView {
   }
 
   /**
-   * Records whether all of your watches are working. While they are not, the health of monitored
-   * PVCs counts as unknown instead of healthy.
+   * Records whether all watches are working. While they are not, the health of monitored PVCs
+   * counts as unknown instead of healthy.
    *
    * @param isWatched true if all watches work. This is unrelated to which {@linkplain
-   *     #setNamespaces namespaces} you watch
+   *     #setNamespaces namespaces} are watched
    */
   synchronized void setWatched(boolean isWatched) {
     freshness.setWatchesWorking(isWatched);
@@ -314,34 +297,31 @@ final class ClusterView {
 
   /** Returns the last observed version of a pod, if it has a volume and has not ended. */
   synchronized Optional<Pod> pod(String namespace, String name) {
-    requireNonNull(namespace, "namespace");
-    requireNonNull(name, "name");
     return pods.get(namespace, name);
   }
 
   /**
    * Decides whether the storage of a pod has been unusable for {@code minAge}, by the rules of
-   * {@code HealthWatcher.mayActOnPod}. The decision is only as current as your watches.
+   * {@link HealthWatcher#mayActOnPod}. The decision is only as current as the watches.
    *
    * @throws IllegalArgumentException if {@code minAge} is negative, or the namespace is not among
    *     those {@linkplain #setNamespaces watched}
    */
   synchronized Decision checkPod(String namespace, String name, Duration minAge, Instant now) {
-    checkActionArguments(namespace, name, minAge, now);
+    checkActionArguments(namespace, name, minAge);
     return actions.checkPod(namespace, name, Timeline.capped(minAge), now);
   }
 
   /** Does for one PVC what {@link #checkPod} does for a pod. */
   synchronized Decision checkClaim(String namespace, String name, Duration minAge, Instant now) {
-    checkActionArguments(namespace, name, minAge, now);
+    checkActionArguments(namespace, name, minAge);
     return actions.checkClaim(namespace, name, Timeline.capped(minAge), now);
   }
 
-  private void checkActionArguments(String namespace, String name, Duration minAge, Instant now) {
+  private void checkActionArguments(String namespace, String name, Duration minAge) {
     requireNonNull(namespace, "namespace");
     requireNonNull(name, "name");
     requireNonNull(minAge, "minAge");
-    requireNonNull(now, "now");
     checkArgument(!minAge.isNegative(), "minAge must not be negative: %s", minAge);
     requireNamespaceInScope(namespace);
   }
@@ -360,8 +340,6 @@ final class ClusterView {
    */
   synchronized WorkloadHealth ofPods(String namespace, LabelSelector selector, Instant now) {
     requireNonNull(namespace, "namespace");
-    requireNonNull(selector, "selector");
-    requireNonNull(now, "now");
     return select(namespace, selector, now).byPodLabels();
   }
 
@@ -374,9 +352,6 @@ final class ClusterView {
    *     watched}
    */
   synchronized WorkloadHealth ofClaims(String namespace, LabelSelector selector, Instant now) {
-    requireNonNull(namespace, "namespace");
-    requireNonNull(selector, "selector");
-    requireNonNull(now, "now");
     return select(namespace, selector, now).byClaimLabels();
   }
 
@@ -395,11 +370,10 @@ final class ClusterView {
 
   /**
    * Re-evaluates which health is fresh or stale, so that {@link #takeChangedPodsWithOwners}
-   * includes the affected pods. Call this every few seconds. The time that it takes is linear in
-   * the number of pods.
+   * includes the affected pods. The watcher calls this every few seconds. The time that it takes is
+   * linear in the number of pods.
    */
   synchronized void refresh(Instant now) {
-    requireNonNull(now, "now");
     pods.refresh(now);
   }
 
@@ -438,9 +412,9 @@ final class ClusterView {
    * Decides whether the volume of a PVC may be replaced, by the rules of {@link
    * HealthWatcher#mayReplace}. This view must be at least as new as the snapshot.
    *
-   * @param snapshot lists that you have just read from the API server. If one that the decision
-   *     needs is missing, the reason is {@link Reason#INCOMPLETE_VIEW}. To read only as much as is
-   *     needed, use {@link #neededList}
+   * @param snapshot lists that were just read from the API server. If one that the decision needs
+   *     is missing, the reason is {@link Reason#INCOMPLETE_VIEW}. {@link #neededList} names the
+   *     lists to read
    * @throws IllegalArgumentException if the namespace is not among those {@linkplain #setNamespaces
    *     watched}
    */
@@ -450,11 +424,6 @@ final class ClusterView {
       ReplacementPolicy policy,
       ClusterSnapshot snapshot,
       Instant now) {
-    requireNonNull(namespace, "namespace");
-    requireNonNull(name, "name");
-    requireNonNull(policy, "policy");
-    requireNonNull(snapshot, "snapshot");
-    requireNonNull(now, "now");
     Supplier<Decision> lastCheck = prepareDecision(namespace, name, policy, snapshot, now);
     // This runs without the lock, because it may call the user's code, which must not block the
     // watches.
@@ -473,9 +442,8 @@ final class ClusterView {
 
   /**
    * Returns the list that {@link #checkReplacement} needs next, or empty if no further list can
-   * change its decision. Start with {@link ClusterSnapshot#EMPTY}, add each list that this method
-   * names or {@linkplain ClusterSnapshot#withForbidden record that it is forbidden}, and then
-   * decide.
+   * change its decision. The caller adds that list to the snapshot, or {@linkplain
+   * ClusterSnapshot#withForbidden records that it is forbidden}, and calls this method again.
    *
    * @throws IllegalArgumentException if the namespace is not among those {@linkplain #setNamespaces
    *     watched}
@@ -486,11 +454,6 @@ final class ClusterView {
       ReplacementPolicy policy,
       ClusterSnapshot snapshot,
       Instant now) {
-    requireNonNull(namespace, "namespace");
-    requireNonNull(name, "name");
-    requireNonNull(policy, "policy");
-    requireNonNull(snapshot, "snapshot");
-    requireNonNull(now, "now");
     requireNamespaceInScope(namespace);
     return decider.neededList(key(namespace, name), policy, snapshot, now);
   }

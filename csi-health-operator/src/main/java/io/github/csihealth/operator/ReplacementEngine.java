@@ -21,10 +21,6 @@ import java.util.function.Supplier;
  * decides each step, and sends the requests through a {@link Sender}. It is immutable and reads no
  * clock.
  *
- * <p>By default, the engine leaves it to the PVC's owner, such as a StatefulSet, to {@linkplain
- * #recreatingClaims create the new PVC}. A replacement {@linkplain #oneAtATime waits} only for
- * those of the same workload, and no step needs your {@linkplain #beforeEachStep approval}.
- *
  * <p>{@link VolumeReplacer} runs this class on a Kubernetes client, and documents the steps and
  * options.
  */
@@ -54,7 +50,7 @@ final class ReplacementEngine {
    * PersistentVolumes of this view.
    */
   static ReplacementEngine on(ClusterView view) {
-    return new ReplacementEngine(requireNonNull(view, "view"), StepContext.Options.DEFAULT);
+    return new ReplacementEngine(view, StepContext.Options.DEFAULT);
   }
 
   /**
@@ -71,8 +67,8 @@ final class ReplacementEngine {
   }
 
   /**
-   * Returns a copy of this engine that calls you before each step that changes the cluster, for
-   * example to emit an Event.
+   * Returns a copy of this engine that calls {@code approval} before each step that changes the
+   * cluster.
    *
    * @param approval returns whether to take the step; always false for a dry run
    */
@@ -82,9 +78,10 @@ final class ReplacementEngine {
   }
 
   /**
-   * Takes at most one step in the replacement of a PVC's volume. Call it in each reconciliation,
-   * also while the PVC is Terminating or missing. It sends no request while the decision is unsafe
-   * and the view shows neither an unfinished replacement nor a deletion of this PVC.
+   * Takes at most one step in the replacement of a PVC's volume. It is called in each
+   * reconciliation, also while the PVC is Terminating or missing. It sends no request while the
+   * decision is unsafe and the view shows neither an unfinished replacement nor a deletion of this
+   * PVC.
    *
    * @param decider decides whether the volume may be replaced, usually with {@link
    *     ClusterView#checkReplacement}. It is called before the replacement begins, and again before
@@ -102,9 +99,6 @@ final class ReplacementEngine {
       String namespace, String claimName, Supplier<Decision> decider, Sender sender, Instant now) {
     requireNonNull(namespace, "namespace");
     requireNonNull(claimName, "claimName");
-    requireNonNull(decider, "decider");
-    requireNonNull(sender, "sender");
-    requireNonNull(now, "now");
     checkArgument(
         !namespace.isEmpty() && !claimName.isEmpty(), "pass the namespace and the name of a PVC");
     var api =
