@@ -1,7 +1,7 @@
 /**
  * Reads the causes of exceptions that a user's code may have thrown. Not API.
  *
- * <p>Tests: {@code LoopOfCausesTest}.
+ * <p>Tests: {@code LoopOfCausesTest} in csi-health-mount.
  */
 @NullMarked
 package io.github.csihealth.csi.internal.causes;
