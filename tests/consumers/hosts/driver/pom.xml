@@ -39,7 +39,7 @@
     </dependency>
     <dependency>
       <groupId>io.github.csihealth</groupId>
-      <artifactId>csi-health-proto</artifactId>
+      <artifactId>csi-health-mount</artifactId>
       <version>@project.version@</version>
     </dependency>
     <dependency>

@@ -27,7 +27,7 @@
     </dependency>
     <dependency>
       <groupId>io.github.csihealth</groupId>
-      <artifactId>csi-health-runtime</artifactId>
+      <artifactId>csi-health-operator</artifactId>
       <version>@project.version@</version>
     </dependency>
     <dependency>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A Spring Boot application that gets protobuf only indirectly, so the testkit would lower it. -->
+<!-- A Spring Boot application that gets protobuf only indirectly, and does not start if the testkit lowers it. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <parent>
@@ -16,17 +16,6 @@
   <properties>
     <java.version>25</java.version>
   </properties>
-
-  <dependencyManagement>
-    <dependencies>
-      <!-- The pin that docs/setup.md names: the version that the application had before. -->
-      <dependency>
-        <groupId>com.google.protobuf</groupId>
-        <artifactId>protobuf-java</artifactId>
-        <version>4.32.0</version>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -45,7 +34,7 @@
     </dependency>
     <dependency>
       <groupId>io.github.csihealth</groupId>
-      <artifactId>csi-health-runtime</artifactId>
+      <artifactId>csi-health-operator</artifactId>
       <version>@project.version@</version>
     </dependency>
     <dependency>

@@ -37,7 +37,7 @@
   <dependencies>
     <dependency>
       <groupId>io.github.csihealth</groupId>
-      <artifactId>csi-health-proto</artifactId>
+      <artifactId>csi-health-grpc</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

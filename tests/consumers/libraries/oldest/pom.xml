@@ -95,7 +95,12 @@
     </dependency>
     <dependency>
       <groupId>io.github.csihealth</groupId>
-      <artifactId>csi-health-runtime</artifactId>
+      <artifactId>csi-health-operator</artifactId>
+      <version>@project.version@</version>
+    </dependency>
+    <dependency>
+      <groupId>io.github.csihealth</groupId>
+      <artifactId>csi-health-mount</artifactId>
       <version>@project.version@</version>
     </dependency>
     <dependency>

@@ -14,12 +14,12 @@
   <dependencies>
     <dependency>
       <groupId>io.github.csihealth</groupId>
-      <artifactId>csi-health-runtime</artifactId>
+      <artifactId>csi-health-operator</artifactId>
       <version>@project.version@</version>
     </dependency>
     <dependency>
       <groupId>io.github.csihealth</groupId>
-      <artifactId>csi-health-proto</artifactId>
+      <artifactId>csi-health-mount</artifactId>
       <version>@project.version@</version>
     </dependency>
     <!-- The driver template has the other transport. -->

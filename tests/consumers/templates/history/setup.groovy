@@ -4,7 +4,8 @@ import io.github.csihealth.consumers.Sources
 def sources = new Sources(root, basedir)
 sources.copy('examples/standalone/controller', 'controller')
 String jqwik = sources.read('examples/standalone/reader/pom.xml').find(/(?s)<dependency>\s*<groupId>net.jqwik.*?<\/dependency>/)
-sources.replace('controller/pom.xml', '\n  </dependencies>', "$jqwik</dependencies>")
+String operator = sources.read('examples/standalone/operator/pom.xml').find(/<dependency>\s*<groupId>io.github.csihealth<\/groupId>\s*<artifactId>csi-health-operator<\/artifactId>\s*<\/dependency>/)
+sources.replace('controller/pom.xml', '\n  </dependencies>', "$operator$jqwik</dependencies>")
 
 String test = sources.codeBlocks('testing-operators.md', 'java').find { it.contains('class ReplacementTest') }
     .replace('@Property(', '@Property(seed = "1", ')

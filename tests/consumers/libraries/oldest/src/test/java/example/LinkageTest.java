@@ -31,6 +31,17 @@ class LinkageTest {
 
   @Test
   void theLibraryLinks() {
+    assertThat(PUBLISHED.stream().map(JavaClass::getPackageName).distinct())
+        .as("a package of each module")
+        .contains(
+            "io.github.csihealth.model",
+            "io.github.csihealth.csi.v1",
+            "io.github.csihealth.reconcile",
+            "io.github.csihealth.csi",
+            "io.github.csihealth.runtime",
+            "io.github.csihealth.testkit",
+            "io.github.csihealth.csi.mount",
+            "io.github.csihealth.operator");
     assertLinks(type -> !isEmbeddedTransport(type) && !isBlockingV2Stub(type), ANY_TARGET);
   }
 
