@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The driver template and a controller, on the module path. -->
+<!-- The driver template, the mount checks, a controller and an operator, on the module path. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
 
@@ -15,12 +15,12 @@
   <dependencies>
     <dependency>
       <groupId>io.github.csihealth</groupId>
-      <artifactId>csi-health-runtime</artifactId>
+      <artifactId>csi-health-operator</artifactId>
       <version>@project.version@</version>
     </dependency>
     <dependency>
       <groupId>io.github.csihealth</groupId>
-      <artifactId>csi-health-proto</artifactId>
+      <artifactId>csi-health-mount</artifactId>
       <version>@project.version@</version>
     </dependency>
     <dependency>
@@ -39,20 +39,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>@maven-surefire-plugin.version@</version>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <version>@exec-maven-plugin.version@</version>
-        <configuration>
-          <executable>${java.home}/bin/java</executable>
-          <arguments>
-            <argument>--module-path</argument>
-            <modulepath/>
-            <argument>--module</argument>
-            <argument>example/example.Main</argument>
-          </arguments>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -3,6 +3,7 @@ import io.github.csihealth.consumers.Sources
 def sources = new Sources(root, basedir)
 sources.copyTemplate('driver', 'template')
 sources.copy('examples/standalone/driver/src/main', 'src/main')
+sources.copy('tests/consumers/shared/src/main', 'src/main')
 
 // A module has no unnamed package, so the classes of the guide get one.
 new File(basedir, 'template/src/main/java').eachFileMatch(~/.*\.java/) {

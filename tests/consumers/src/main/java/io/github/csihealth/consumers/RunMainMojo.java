@@ -19,7 +19,7 @@ import org.apache.maven.plugins.annotations.ResolutionScope;
 
 /**
  * Runs a host's {@code example.Main} on its runtime class path against a fake API server, and
- * checks what it leaves there.
+ * checks what it leaves there. A project with a {@code module-info.java} runs on the module path.
  */
 @Mojo(name = "run-main", requiresDependencyResolution = ResolutionScope.RUNTIME, threadSafe = true)
 public final class RunMainMojo extends AbstractMojo {
@@ -75,6 +75,10 @@ public final class RunMainMojo extends AbstractMojo {
 
   private List<String> javaCommand() {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    return List.of(java, "-cp", String.join(File.pathSeparator, classPath), "example.Main");
+    String path = String.join(File.pathSeparator, classPath);
+    if (Files.exists(Path.of(classPath.getFirst(), "module-info.class"))) {
+      return List.of(java, "--module-path", path, "--module", "example/example.Main");
+    }
+    return List.of(java, "-cp", path, "example.Main");
   }
 }
