@@ -1,5 +1,5 @@
 /**
- * Tests of classes of the model, the engine and the proto module that need the testkit's fakes or
+ * Tests of classes of the model, the engine and the gRPC module that need the testkit's fakes or
  * generators, or its real API server. The testkit depends on those modules, so their own tests
  * cannot use it.
  */

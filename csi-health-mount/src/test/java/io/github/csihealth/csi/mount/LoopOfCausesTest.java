@@ -1,29 +1,16 @@
 package io.github.csihealth.csi.mount;
 
-import static io.github.csihealth.csi.driver.DriverServer.emptyController;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Ticker;
-import io.github.csihealth.csi.HealthPoller;
-import io.github.csihealth.csi.driver.DriverServer;
 import io.github.csihealth.csi.driver.HealthRequest;
-import io.github.csihealth.csi.driver.HealthService;
 import io.github.csihealth.csi.driver.HealthSource;
-import io.github.csihealth.csi.internal.libraries.Libraries;
 import io.github.csihealth.csi.mount.internal.table.MountTable;
-import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -50,36 +37,6 @@ class LoopOfCausesTest {
   }
 
   @Test
-  void aSourceFailsItsRpc() {
-    var service = HealthService.on(Runnable::run, NEVER).volumes(THROWING).addTo(emptyController());
-    var request = ControllerGetVolumeHealthRequest.newBuilder().setVolumeId("v1").build();
-    try (var driver = new DriverServer(service)) {
-      assertThatThrownBy(() -> driver.controller().controllerGetVolumeHealth(request))
-          .hasMessage("INTERNAL: the driver failed with java.io.IOException");
-    }
-  }
-
-  @Test
-  void aPollHasAProblem() {
-    var failing =
-        new Channel() {
-          @Override
-          public <Q, R> ClientCall<Q, R> newCall(
-              MethodDescriptor<Q, R> method, CallOptions options) {
-            throw Status.UNAVAILABLE.withCause(loop()).asRuntimeException();
-          }
-
-          @Override
-          public String authority() {
-            return "localhost";
-          }
-        };
-    HealthPoller poller = HealthPoller.on(failing);
-    assertThat(poller.poll(List.of("v1"), /* unhealthy= */ List.of())).isEmpty();
-    assertThat(poller.problem()).hasValue("ControllerGetCapabilities: UNAVAILABLE: inner");
-  }
-
-  @Test
   void theDriversCheckDoesNotHideAFaultOfTheMount() throws Exception {
     VolumeHealthReport lost = MountFault.MISSING.report("");
     var source = new CombinedSource(THROWING, request -> lost, NEVER);
@@ -102,10 +59,5 @@ class LoopOfCausesTest {
                 });
     assertThat(finding.join().report())
         .isEqualTo(MountFault.CHECK_FAILED.report("java.io.IOException: inner"));
-  }
-
-  @Test
-  void theTransportIsNotBlamed() {
-    assertThat(Libraries.transportMismatch(loop())).isEmpty();
   }
 }

@@ -110,7 +110,7 @@ class ArchitectureTest {
         .check(CLASSES);
     noClasses()
         .that()
-        .resideInAPackage(RUNTIME)
+        .resideInAnyPackage(RUNTIME, OPERATOR)
         .should()
         .dependOnClassesThat()
         .resideInAPackage(TESTKIT)
@@ -158,7 +158,7 @@ class ArchitectureTest {
   void onlyAdaptersUseTheOptionalDependenciesOfTheRuntime(String dependency, String adapters) {
     noClasses()
         .that()
-        .resideInAPackage(RUNTIME)
+        .resideInAnyPackage(RUNTIME, OPERATOR)
         .and()
         .haveNameNotMatching(".*\\.(" + adapters + ")(\\$.*)?")
         .should()

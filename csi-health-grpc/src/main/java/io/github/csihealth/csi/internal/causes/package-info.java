@@ -1,7 +1,7 @@
 /**
  * Reads the causes of exceptions that a user's code may have thrown. Not API.
  *
- * <p>Tests: {@code LoopOfCausesTest} in csi-health-mount.
+ * <p>Tests: {@code LoopOfCausesTest}.
  */
 @NullMarked
 package io.github.csihealth.csi.internal.causes;

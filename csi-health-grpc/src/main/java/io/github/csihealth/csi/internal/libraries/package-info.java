@@ -1,7 +1,7 @@
 /**
  * Explains why an application's libraries cannot work. Not API.
  *
- * <p>Tests: {@code TransportsTest}. {@code LoopOfCausesTest} is in csi-health-mount.
+ * <p>Tests: {@code TransportsTest} and {@code LoopOfCausesTest}.
  */
 @NullMarked
 package io.github.csihealth.csi.internal.libraries;
