@@ -179,7 +179,7 @@
                   <goal>mutationCoverage</goal>
                 </goals>
                 <configuration>
-                  <!-- These classes do the I/O, and these tests run them on a server. The profile above covers them. -->
+                  <!-- These classes do the I/O, and these tests run them on a server. The profile above mutates those that take part in a replacement. -->
                   <excludedClasses>*.HealthWatcher*,*.VolumeReplacer*,*.ActionChecker*,*.ClusterReader*,*.ClusterWatches*,*.ReplacementChecker*,*.WatcherListeners*</excludedClasses>
                   <excludedTestClasses combine.self="override">*.Watcher*,*.May*,*RealTest,*.AgesInTheTestkitTest,*.Fabric8*,*.ReplacementHistoryTest,*.ReplacementListsTest,*.TrustWithoutHeartbeatTest,*.VolumeReplacerTest,*.WorkloadClaimsTest</excludedTestClasses>
                   <!-- As for the engine, whose test helpers have MutationDiscovery. -->

@@ -49,7 +49,6 @@
             <jvmArgs combine.children="append">
               <!-- Enables MutationDiscovery. -->
               <value>-Djunit.jupiter.extensions.autodetection.enabled=true</value>
-              <value>-Djava.util.logging.config.file=${project.basedir}/src/test/resources/mutation-logging.properties</value>
             </jvmArgs>
           </configuration>
         </plugin>
