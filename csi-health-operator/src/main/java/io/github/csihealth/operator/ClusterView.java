@@ -16,6 +16,7 @@ import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.WorkloadHealth;
 import io.github.csihealth.operator.ClusterSnapshot.Resource;
 import io.github.csihealth.operator.Decision.Reason;
+import io.github.csihealth.operator.internal.objects.LifecycleFields;
 import io.github.csihealth.operator.internal.objects.VolumeFields;
 import io.github.csihealth.operator.internal.replace.ObservedRecords;
 import io.github.csihealth.operator.internal.replace.ViewOfClaim;
@@ -223,7 +224,7 @@ final class ClusterView {
   private void observePod(JsonNode json, Delivery delivery, Instant now) {
     Pod pod = Pod.fromTree(json);
     Owner owner = Owner.controllerOrFirst(json);
-    if (ObjectFields.hasEnded(json)) {
+    if (LifecycleFields.hasEnded(json)) {
       pods.putEnded(pod, owner);
     } else {
       pods.put(pod, owner, delivery, now);

@@ -71,7 +71,7 @@ public final class ClaimFields {
    * pod. That is any PVC whose owner is a pod, even if that pod does not use it.
    */
   public static boolean isEphemeral(JsonNode claim) {
-    return ObjectFields.controllerOrFirstOwner(claim).path("kind").asText().equals("Pod");
+    return LifecycleFields.controllerOrFirstOwner(claim).path("kind").asText().equals("Pod");
   }
 
   /**

@@ -1,5 +1,5 @@
 /**
- * Reads the fields that only a replacement needs from the JSON of Kubernetes objects. Not API; may
+ * Reads the fields that only an operator needs from the JSON of Kubernetes objects. Not API; may
  * change in any release.
  *
  * <p>Tests: {@code QuantitiesTest}, {@code ReplacementObstaclesTest} and {@code

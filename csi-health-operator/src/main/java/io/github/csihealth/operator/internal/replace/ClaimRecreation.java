@@ -12,9 +12,9 @@ import io.github.csihealth.operator.Decision.Reason;
 import io.github.csihealth.operator.ReplacementStep;
 import io.github.csihealth.operator.ReplacementStep.Kind;
 import io.github.csihealth.operator.internal.objects.ClaimFields;
+import io.github.csihealth.operator.internal.objects.LifecycleFields;
 import io.github.csihealth.operator.internal.replace.ClusterRequests.Failure;
 import io.github.csihealth.operator.internal.safety.Decisions;
-import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -115,7 +115,7 @@ record ClaimRecreation(StepContext context, OldVolume volume) {
           decision, "No pod is Ready on the new volume, which is not replaced yet");
     }
     String wait =
-        ObjectFields.hasPhase(claim, "Bound")
+        LifecycleFields.hasPhase(claim, "Bound")
             ? "Waiting for a Ready pod on the new volume"
             : "Waiting for a Ready pod, but the new PVC is Pending. Its Events say why";
     String message =

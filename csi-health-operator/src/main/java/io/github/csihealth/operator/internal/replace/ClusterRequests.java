@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.net.UrlEscapers;
+import io.github.csihealth.operator.internal.objects.LifecycleFields;
 import io.github.csihealth.operator.internal.objects.StorageClassFields;
 import io.github.csihealth.operator.internal.safety.Owner;
 import io.github.csihealth.operator.internal.safety.WorkloadPod;
@@ -190,7 +191,7 @@ public record ClusterRequests(
    */
   String defaultStorageClass() {
     return list(STORAGE_CLASSES, StorageClassFields::isDefault).stream()
-        .max(Comparator.comparing(ObjectFields::creationTime))
+        .max(Comparator.comparing(LifecycleFields::creationTime))
         .map(ObjectFields::name)
         .orElse(NO_CLASS);
   }

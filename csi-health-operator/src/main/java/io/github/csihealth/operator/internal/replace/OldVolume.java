@@ -15,6 +15,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Ints;
 import io.github.csihealth.operator.Decision;
 import io.github.csihealth.operator.Decision.Reason;
+import io.github.csihealth.operator.internal.objects.LifecycleFields;
 import io.github.csihealth.operator.internal.objects.VolumeFields;
 import io.github.csihealth.operator.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
@@ -123,11 +124,11 @@ public record OldVolume(JsonNode json) {
 
   /** Whether this PV is or was bound to the given PVC, and not to another of the same name. */
   boolean belongsTo(JsonNode claim) {
-    return ObjectFields.uidOr(claim, UNMATCHABLE_UID).equals(claimUid());
+    return LifecycleFields.uidOr(claim, UNMATCHABLE_UID).equals(claimUid());
   }
 
   boolean isBound() {
-    return ObjectFields.hasPhase(json, "Bound");
+    return LifecycleFields.hasPhase(json, "Bound");
   }
 
   boolean isTerminating() {
@@ -325,7 +326,7 @@ public record OldVolume(JsonNode json) {
    * recorded without the label. A PV that is bound or reserved again stays as it is.
    */
   private OldVolume labeledIfReleased() {
-    return ObjectFields.hasPhase(json, "Released") && !isReserved() ? withReplacedLabel() : this;
+    return LifecycleFields.hasPhase(json, "Released") && !isReserved() ? withReplacedLabel() : this;
   }
 
   private OldVolume with(RecordAnnotation annotation, String value) {

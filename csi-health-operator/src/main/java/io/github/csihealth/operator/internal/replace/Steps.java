@@ -5,8 +5,8 @@ import io.github.csihealth.operator.Decision;
 import io.github.csihealth.operator.Decision.Reason;
 import io.github.csihealth.operator.ReplacementStep;
 import io.github.csihealth.operator.ReplacementStep.Kind;
+import io.github.csihealth.operator.internal.objects.LifecycleFields;
 import io.github.csihealth.operator.internal.safety.Decisions;
-import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -84,7 +84,7 @@ final class Steps {
    * UID stays.
    */
   static ReplacementStep withUidOf(JsonNode claim, ReplacementStep step) {
-    return withClaimUid(ObjectFields.uidOr(claim, step.claimUid()), step);
+    return withClaimUid(LifecycleFields.uidOr(claim, step.claimUid()), step);
   }
 
   static ReplacementStep withClaimUid(String claimUid, ReplacementStep step) {

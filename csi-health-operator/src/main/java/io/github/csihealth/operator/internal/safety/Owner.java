@@ -1,7 +1,7 @@
 package io.github.csihealth.operator.internal.safety;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.github.csihealth.reconcile.internal.objects.ObjectFields;
+import io.github.csihealth.operator.internal.objects.LifecycleFields;
 import java.util.Set;
 
 /**
@@ -22,7 +22,7 @@ public record Owner(String kind, String name, String uid, boolean isCustom) {
   private static final Set<String> ONE_OFF = Set.of(NO_OWNER, "Job");
 
   public static Owner controllerOrFirst(JsonNode object) {
-    JsonNode owner = ObjectFields.controllerOrFirstOwner(object);
+    JsonNode owner = LifecycleFields.controllerOrFirstOwner(object);
     // The API group of a CRD must have a dot, and those of the built-in workloads have none.
     boolean isCustom = owner.path("apiVersion").asText().contains(".");
     return new Owner(

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Comparators;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.operator.internal.objects.LifecycleFields;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.objects.PodFields;
 import java.time.Duration;
@@ -25,11 +26,11 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
   }
 
   boolean hasEnded() {
-    return ObjectFields.hasEnded(json);
+    return LifecycleFields.hasEnded(json);
   }
 
   boolean hasPhase(String phase) {
-    return ObjectFields.hasPhase(json, phase);
+    return LifecycleFields.hasPhase(json, phase);
   }
 
   public String name() {
@@ -37,7 +38,7 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
   }
 
   Instant created() {
-    return ObjectFields.creationTime(json);
+    return LifecycleFields.creationTime(json);
   }
 
   public boolean isReady() {
@@ -50,7 +51,7 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
 
   /** Whether the pod is Terminating, and a working node would have removed it by now. */
   public boolean isOverdue(Instant now) {
-    return ObjectFields.deletionTime(json).isBefore(now.minus(CLEANUP_TIME));
+    return LifecycleFields.deletionTime(json).isBefore(now.minus(CLEANUP_TIME));
   }
 
   /**
@@ -64,7 +65,7 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
 
   /** Whether the pod's StatefulSet was deleted with {@code --cascade=orphan}. */
   boolean isOrphanOfStatefulSet() {
-    return owner.isAbsent() && PodFields.hasStatefulSetLabel(json);
+    return owner.isAbsent() && LifecycleFields.hasStatefulSetLabel(json);
   }
 
   /**

@@ -14,6 +14,7 @@ import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.PodStorageHealth;
 import io.github.csihealth.model.VolumeMode;
+import io.github.csihealth.operator.internal.objects.LifecycleFields;
 import io.github.csihealth.operator.internal.objects.VolumeFields;
 import io.github.csihealth.operator.internal.safety.Owner;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
@@ -43,7 +44,7 @@ public final class ObservedClaims {
       Instant created, boolean isTerminating, Owner owner, Map<String, String> labels) {
     static Metadata read(JsonNode claim) {
       return new Metadata(
-          ObjectFields.creationTime(claim),
+          LifecycleFields.creationTime(claim),
           ObjectFields.isTerminating(claim),
           Owner.controllerOrFirst(claim),
           properties(ObjectFields.labels(claim)).stream()

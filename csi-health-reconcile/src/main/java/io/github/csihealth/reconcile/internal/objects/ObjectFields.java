@@ -4,14 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Reads the metadata and phase from the JSON of a Kubernetes object of any kind. */
+/** Reads the metadata from the JSON of a Kubernetes object of any kind. */
 public final class ObjectFields {
-  private static final Set<String> FINAL_POD_PHASES = Set.of("Succeeded", "Failed");
-
   private ObjectFields() {}
 
   /** Returns {@code metadata.name}; empty if it is missing. */
@@ -27,11 +24,6 @@ public final class ObjectFields {
   /** Returns {@code metadata.uid}; empty if it is missing. */
   public static String uid(JsonNode object) {
     return object.path("metadata").path("uid").asText();
-  }
-
-  /** Returns {@code metadata.uid}, or the fallback if it is missing or null. */
-  public static String uidOr(JsonNode object, String fallback) {
-    return object.path("metadata").path("uid").asText(fallback);
   }
 
   /** Returns {@code metadata.resourceVersion}; empty if it is missing. */
@@ -60,51 +52,9 @@ public final class ObjectFields {
     return page.at("/metadata/continue").asText();
   }
 
-  /**
-   * The owner reference with {@code controller: true}, or else the first one; a missing node if the
-   * object has no owner. {@link io.github.csihealth.model.Claim#ownerPodUid}, in contrast, accepts
-   * only the controller, as Kubernetes does for a generic ephemeral volume.
-   */
-  public static JsonNode controllerOrFirstOwner(JsonNode object) {
-    JsonNode owners = object.at("/metadata/ownerReferences");
-    for (JsonNode owner : owners) {
-      if (owner.path("controller").asBoolean()) {
-        return owner;
-      }
-    }
-    return owners.path(0);
-  }
-
-  /** When the object was created; {@link Instant#MAX} if that is missing or unreadable. */
-  public static Instant creationTime(JsonNode object) {
-    return time(object.at("/metadata/creationTimestamp"));
-  }
-
   /** Whether the object is being deleted. */
   public static boolean isTerminating(JsonNode object) {
     return object.path("metadata").hasNonNull("deletionTimestamp");
-  }
-
-  /**
-   * When the grace period of a Terminating object ends; {@link Instant#MAX} if the object is not
-   * Terminating, or the time is unreadable.
-   */
-  public static Instant deletionTime(JsonNode object) {
-    return time(object.at("/metadata/deletionTimestamp"));
-  }
-
-  /** Whether a pod, PVC or PersistentVolume is in this phase. */
-  public static boolean hasPhase(JsonNode object, String phase) {
-    return phase(object).equals(phase);
-  }
-
-  /** Whether a pod has succeeded or failed, which includes an eviction by the kubelet. */
-  public static boolean hasEnded(JsonNode pod) {
-    return FINAL_POD_PHASES.contains(phase(pod));
-  }
-
-  private static String phase(JsonNode object) {
-    return object.at("/status/phase").asText();
   }
 
   /**

@@ -14,11 +14,6 @@ public final class PodFields {
     return pod.at("/spec/nodeName").asText();
   }
 
-  /** Whether the pod has the label that a StatefulSet gives its pods. */
-  public static boolean hasStatefulSetLabel(JsonNode pod) {
-    return ObjectFields.labels(pod).has("statefulset.kubernetes.io/pod-name");
-  }
-
   /** Whether the pod's condition of this type has the status True. */
   public static boolean hasCondition(JsonNode pod, String type) {
     return condition(pod, type).path("status").asText().equals("True");

@@ -7,8 +7,8 @@ import io.github.csihealth.runtime.internal.client.Advice;
 import io.github.csihealth.runtime.internal.client.ApiCaller;
 
 /** Describes the failed requests that stop a monitor. */
-final class Failures {
-  private Failures() {}
+final class RequestFailures {
+  private RequestFailures() {}
 
   /**
    * Throws a failure that points to the PVC label selector, if the API server has sent a 400.
