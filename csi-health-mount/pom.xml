@@ -74,7 +74,8 @@
                   <targetClasses>*.mount.ReadPolicy,*.mount.WriteProbe,*.mount.Watchdog*</targetClasses>
                   <targetTests>*.mount.WriteProbeTest,*.mount.WatchdogTest,*.mount.QueuingDevicesTest,*.mount.DeviceStackTest,*.mount.BlockedCheckTest,*.mount.StuckIoTest</targetTests>
                   <reportsDirectory>${project.build.directory}/pit-reports/probes</reportsDirectory>
-                  <mutationThreshold>0</mutationThreshold>
+                  <!-- Writes that fail are tested on real storage in tests/kernel, which PIT does not run. -->
+                  <mutationThreshold>50</mutationThreshold>
                 </configuration>
               </execution>
             </executions>
