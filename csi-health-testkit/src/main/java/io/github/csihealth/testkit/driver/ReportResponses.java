@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.driver;
 
+import com.google.common.collect.Maps;
 import io.github.csihealth.csi.driver.HealthRequest;
 import io.github.csihealth.csi.driver.HealthResponses;
 import io.github.csihealth.csi.driver.HealthService;
@@ -97,7 +98,8 @@ final class ReportResponses {
     HealthService health =
         HealthService.on(Runnable::run, TIMEOUT)
             .volumes(this::volumeReport)
-            .list(request -> volumes)
+            // The fake lists no recovery, so a list must not make the service forget a fault.
+            .list(request -> Maps.filterValues(volumes, report -> !report.isHealthy()))
             .volumeConditions()
             .nodeVolumes(this::volumeReport)
             .storage(request -> storage == null ? StorageHealthReport.HEALTHY : storage);
@@ -134,7 +136,7 @@ final class ReportResponses {
     return storage == null ? Optional.empty() : Optional.of(call.response());
   }
 
-  /** Returns the list entries of all volumes that are unhealthy or have recovered, by volume ID. */
+  /** Returns the list entries of all volumes that are unhealthy, by volume ID. */
   Map<String, VolumeHealth> list(Map<String, String> secrets) {
     if (services == null) {
       return Map.of();

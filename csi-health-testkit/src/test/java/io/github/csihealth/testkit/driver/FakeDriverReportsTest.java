@@ -122,6 +122,19 @@ class FakeDriverReportsTest {
   }
 
   @Example
+  void aCallForARecoveredVolumeForgetsWhatAHealthServiceForgets() throws IOException {
+    for (HealthRpc rpc : HealthRpc.values()) {
+      try (var both = new DriverPairFixture()) {
+        both.setHealth("a", SLOW).assertSameOutcome(HealthRpc.GET, "a");
+        both.assertSameOutcome(rpc, "a");
+        both.setHealth("a", VolumeHealthReport.HEALTHY).assertSameOutcome(rpc, "a");
+        both.setHealth("a", withFailedCheck(LONG_WITH_SECRET))
+            .assertSameOutcome(HealthRpc.GET, "a");
+      }
+    }
+  }
+
+  @Example
   void reportsAndRawEntriesShareAListAndReplaceEachOther() {
     var invalid = FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "not valid", "m".repeat(200));
     try (var driver = FakeDriver.start().pageSize(1)) {
