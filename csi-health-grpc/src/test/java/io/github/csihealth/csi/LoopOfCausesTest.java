@@ -1,5 +1,6 @@
 package io.github.csihealth.csi;
 
+import static io.github.csihealth.csi.CauseLoops.loop;
 import static io.github.csihealth.csi.driver.DriverServer.emptyController;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,7 +16,6 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,14 +32,6 @@ class LoopOfCausesTest {
       request -> {
         throw loop();
       };
-
-  /** Returns "outer", in a loop with "inner", which counts as the root cause. */
-  private static RuntimeException loop() {
-    var inner = new IOException("inner");
-    var outer = new IllegalStateException("outer", inner);
-    inner.initCause(outer);
-    return outer;
-  }
 
   @Test
   void aSourceFailsItsRpc() {

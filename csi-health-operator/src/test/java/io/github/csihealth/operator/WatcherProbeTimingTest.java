@@ -12,7 +12,6 @@ import io.github.csihealth.runtime.FaultInjector.Kind;
 import io.github.csihealth.runtime.FaultInjector.Place;
 import io.github.csihealth.runtime.testing.Gateway;
 import io.github.csihealth.runtime.testing.ManualTicker;
-import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,20 +51,6 @@ class WatcherProbeTimingTest {
     return watcher;
   }
 
-  /** Ends the watch of a resource, and fails each further list and watch of it. */
-  private void breakWatchOf(String resource) {
-    server.failNext(
-        Integer.MAX_VALUE,
-        request -> request.resource().equals(resource) && request.verb().matches("list|watch"),
-        Fault.status(503, "Unavailable"));
-    eventually(
-        "a watch fails",
-        () -> {
-          server.closeWatches();
-          return faults.log().has(resource + " cannot be watched: 503");
-        });
-  }
-
   private void passSeconds(int seconds) {
     ticker.advance(Duration.ofSeconds(seconds));
   }
@@ -75,7 +60,7 @@ class WatcherProbeTimingTest {
     server.boundClaim("shop", "data", "csi.vendor.com", "vol-1");
     server.runPod("shop", "db", "node-1", "data");
     HealthWatcher watcher = start(watcher());
-    breakWatchOf("persistentvolumeclaims");
+    faults.breakWatchOf(server, "persistentvolumeclaims");
 
     passSeconds(29);
     assertThat(watcher.readiness().isOk()).isTrue();
@@ -96,7 +81,7 @@ class WatcherProbeTimingTest {
   @Test
   void aWatcherStaysLiveForAnHourOfAnOutage() throws Exception {
     HealthWatcher watcher = start(watcher().stallTimeout(NEVER));
-    breakWatchOf("persistentvolumeclaims");
+    faults.breakWatchOf(server, "persistentvolumeclaims");
 
     passSeconds(3599);
     assertThat(watcher.liveness().isOk()).isTrue();

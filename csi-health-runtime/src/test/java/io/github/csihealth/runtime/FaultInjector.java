@@ -6,13 +6,18 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.KubernetesApi.StreamingResponse;
 import io.github.csihealth.runtime.testing.RecordingLogger;
+import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ResourceBundle;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Makes a user's code throw or hang at one place. The test's callbacks call {@link #reach}. */
+/**
+ * Makes a user's code throw or hang at one place, or a watch fail. The test's callbacks call {@link
+ * #reach}.
+ */
 public final class FaultInjector {
   public enum Kind {
     EXCEPTION,
@@ -64,26 +69,43 @@ public final class FaultInjector {
     }
   }
 
-  private record Fault(Place place, Kind kind) {}
+  private record Injected(Place place, Kind kind) {}
 
   private final AtomicInteger hits = new AtomicInteger();
   private final RecordingLogger log = new RecordingLogger();
   private final CountDownLatch repaired = new CountDownLatch(1);
 
   // Each is null unless it is injected.
-  private volatile Fault fault;
+  private volatile Injected fault;
   private volatile String hangingLine;
 
   /** A fault that throws does so once. A hang ignores interrupts, and lasts until the repair. */
   public void inject(Place place, Kind kind) {
     hits.set(0);
-    fault = new Fault(place, kind);
+    fault = new Injected(place, kind);
   }
 
   /** Hangs the logger until the repair, in each line that contains this text. */
   public void hangLoggerAt(String text) {
     hits.set(0);
     hangingLine = text;
+  }
+
+  /**
+   * Ends the watch of a resource, and fails each further list and watch of it. Returns once {@link
+   * #logger} has logged that.
+   */
+  public void breakWatchOf(InMemoryApiServer server, String resource) {
+    server.failNext(
+        Integer.MAX_VALUE,
+        request -> request.resource().equals(resource) && request.verb().matches("list|watch"),
+        Fault.status(503, "Unavailable"));
+    eventually(
+        "a watch fails",
+        () -> {
+          server.closeWatches();
+          return log.has(resource + " cannot be watched: 503");
+        });
   }
 
   /** How often the latest fault was reached. */
@@ -104,7 +126,7 @@ public final class FaultInjector {
 
   /** Throws or hangs if a fault is injected for this callback on the current thread. */
   public void reach(Callback callback) {
-    Fault current = fault;
+    Injected current = fault;
     if (current == null || !current.place.isReachedBy(callback)) {
       return;
     }

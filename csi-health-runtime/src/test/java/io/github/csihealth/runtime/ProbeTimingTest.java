@@ -10,7 +10,6 @@ import io.github.csihealth.runtime.FaultInjector.Kind;
 import io.github.csihealth.runtime.FaultInjector.Place;
 import io.github.csihealth.runtime.testing.Leases;
 import io.github.csihealth.runtime.testing.ManualTicker;
-import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,20 +64,6 @@ class ProbeTimingTest {
     return leader;
   }
 
-  /** Ends the watch of a resource, and fails each further list and watch of it. */
-  private void breakWatchOf(String resource) {
-    server.failNext(
-        Integer.MAX_VALUE,
-        request -> request.resource().equals(resource) && request.verb().matches("list|watch"),
-        Fault.status(503, "Unavailable"));
-    eventually(
-        "a watch fails",
-        () -> {
-          server.closeWatches();
-          return faults.log().has(resource + " cannot be watched: 503");
-        });
-  }
-
   private void passSeconds(int seconds) {
     ticker.advance(Duration.ofSeconds(seconds));
   }
@@ -87,7 +72,7 @@ class ProbeTimingTest {
   @ValueSource(strings = {"persistentvolumeclaims", "persistentvolumes"})
   void aMonitorStaysReadyForAMinuteWithoutAWatch(String resource) {
     HealthMonitor monitor = startLeader(monitor());
-    breakWatchOf(resource);
+    faults.breakWatchOf(server, resource);
 
     passSeconds(59);
     assertThat(monitor.readiness().isOk()).isTrue();
@@ -99,7 +84,7 @@ class ProbeTimingTest {
   @Test
   void aMonitorWithoutAnElectionStaysLiveForAnHourOfAnOutage() {
     HealthMonitor monitor = startLeader(monitor().stallTimeout(NEVER));
-    breakWatchOf("persistentvolumeclaims");
+    faults.breakWatchOf(server, "persistentvolumeclaims");
 
     passSeconds(3599);
     assertThat(monitor.liveness().isOk()).isTrue();
@@ -126,7 +111,7 @@ class ProbeTimingTest {
   @Test
   void aLeaderYieldsAfterTwoMinutesWithoutAWatchAndFailsItsProbesForSixMore() {
     HealthMonitor leader = startLeader(monitor().leaderElection(LONG_LEASE));
-    breakWatchOf("persistentvolumeclaims");
+    faults.breakWatchOf(server, "persistentvolumeclaims");
 
     passSeconds(119);
     assertThat(leader.liveness().isOk()).isTrue();

@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.mount;
 
+import static io.github.csihealth.csi.CauseLoops.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Ticker;
@@ -27,14 +28,6 @@ class LoopOfCausesTest {
       request -> {
         throw loop();
       };
-
-  /** Returns "outer", in a loop with "inner", which counts as the root cause. */
-  private static RuntimeException loop() {
-    var inner = new IOException("inner");
-    var outer = new IllegalStateException("outer", inner);
-    inner.initCause(outer);
-    return outer;
-  }
 
   @Test
   void theDriversCheckDoesNotHideAFaultOfTheMount() throws Exception {
