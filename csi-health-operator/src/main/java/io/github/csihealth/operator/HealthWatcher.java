@@ -535,7 +535,9 @@ public class HealthWatcher implements AutoCloseable {
     /**
      * Sets how long a driver's other volumes must be stable after an outage, or after a gap in the
      * watches, before one of its volumes may be replaced. Volumes recover from an outage one by
-     * one, so without this delay the last would look like an isolated failure.
+     * one, so without this delay the last would look like an isolated failure. Make it longer than
+     * the longest gap between two recoveries at the end of an outage, including the health
+     * monitor's poll interval.
      */
     public Builder settleTime(Duration settleTime) {
       this.settleTime = settleTime;

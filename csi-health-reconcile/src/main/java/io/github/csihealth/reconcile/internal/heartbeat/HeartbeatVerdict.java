@@ -9,8 +9,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * What a set of heartbeats says about the stored health of one PVC. Users get it as the {@code
- * Freshness} of the same name, which documents the constants.
+ * What a set of heartbeats says about the stored health of one PVC. The public enum {@code
+ * Freshness} has the same constants, and documents them. It calls this class, so this class cannot
+ * return it without a cycle.
  */
 public enum HeartbeatVerdict {
   FRESH,
