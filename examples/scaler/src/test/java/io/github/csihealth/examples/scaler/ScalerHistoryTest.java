@@ -3,12 +3,15 @@ package io.github.csihealth.examples.scaler;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Comparators;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.testkit.cluster.ClusterHistory;
 import io.github.csihealth.testkit.cluster.LiveCluster;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
@@ -19,13 +22,15 @@ class ScalerHistoryTest {
 
   @Property(tries = 20)
   void whateverHappensDatabasesStopAndStartInTime(@ForAll ClusterHistory history) {
+    var failureTimes = new HashMap<String, Instant>();
     history
         .after(ScalerHistoryTest::createDatabases)
         .play(
             ScalerHistoryTest::startScaler,
             cluster -> {
-              assertReplicasMatchHealth(cluster, "shop");
-              assertReplicasMatchHealth(cluster, "bank");
+              cluster.claims().forEach(claim -> recordFailureTime(claim, failureTimes));
+              assertReplicasMatchHealth(cluster, "shop", failureTimes);
+              assertReplicasMatchHealth(cluster, "bank", failureTimes);
             });
   }
 
@@ -47,7 +52,21 @@ class ScalerHistoryTest {
     };
   }
 
-  private static void assertReplicasMatchHealth(LiveCluster cluster, String namespace) {
+  /**
+   * Records the latest transition time that a PVC has had during its present failure, by its UID.
+   * That is the stored time, unless the clock was set back. An earlier time makes no failure older,
+   * so the scaler then rightly waits.
+   */
+  private static void recordFailureTime(Claim claim, Map<String, Instant> failureTimes) {
+    if (claim.health().has(INACCESSIBLE)) {
+      failureTimes.merge(claim.uid(), claim.health().lastTransitionTime(), Comparators::max);
+    } else {
+      failureTimes.remove(claim.uid());
+    }
+  }
+
+  private static void assertReplicasMatchHealth(
+      LiveCluster cluster, String namespace, Map<String, Instant> failureTimes) {
     String database = cluster.server().get("statefulsets", namespace, "db").orElseThrow();
     boolean isStopped = database.contains("\"replicas\":0");
     List<Claim> claims =
@@ -56,7 +75,7 @@ class ScalerHistoryTest {
             .filter(claim -> claim.name().matches("data-db-\\d"))
             .toList();
     Instant limit = cluster.clock().instant().minus(Duration.ofMinutes(10));
-    if (claims.stream().anyMatch(claim -> isInaccessibleSince(claim, limit))) {
+    if (claims.stream().anyMatch(claim -> isAtOrBefore(failureTimes.get(claim.uid()), limit))) {
       assertThat(isStopped).as("db in %s is stopped", namespace).isTrue();
     }
     if (claims.stream().allMatch(claim -> claim.health().conditions().isEmpty())) {
@@ -64,9 +83,7 @@ class ScalerHistoryTest {
     }
   }
 
-  private static boolean isInaccessibleSince(Claim claim, Instant limit) {
-    return claim.health().conditions().stream()
-            .anyMatch(condition -> condition.status() == INACCESSIBLE)
-        && !claim.health().lastTransitionTime().isAfter(limit);
+  private static boolean isAtOrBefore(Instant time, Instant limit) {
+    return time != null && !time.isAfter(limit);
   }
 }
