@@ -14,11 +14,13 @@ ENV PATH="/health-monitor/bin:$PATH"
 # The training run loads what the sidecar needs. With these classes at hand it starts faster.
 # Adapters are left out: Java 25 mixes some up, and warns of it at each start (JDK-8364929).
 # Method profiles are left out: only the second JIT compiler would use them.
+# The run's fakes are another process, and this step can end before they have removed their files.
 RUN cat image.options >>jvm.options \
   && java @jvm.options -XX:AOTCacheOutput=/health-monitor/health-monitor.aot -Xlog:aot=error \
     -XX:-AOTAdapterCaching -XX:-AOTRecordTraining \
     -cp /health-monitor/health-monitor.jar io.github.csihealth.examples.monitor.AotTraining \
-  && echo "-XX:AOTCache=/health-monitor/health-monitor.aot" >>jvm.options
+  && echo "-XX:AOTCache=/health-monitor/health-monitor.aot" >>jvm.options \
+  && rm -rf /tmp/*
 # No user: the pod says which one may use the driver's socket.
 # "run" is here, so that the image takes the arguments of the upstream sidecar.
 ENTRYPOINT ["health-monitor", "run"]
