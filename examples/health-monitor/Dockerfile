@@ -14,7 +14,7 @@ ENV PATH="/health-monitor/bin:$PATH"
 # The training run loads what the sidecar needs. With these classes at hand it starts faster.
 # Adapters are left out: Java 25 mixes some up, and warns of it at each start (JDK-8364929).
 # Method profiles are left out: only the second JIT compiler would use them.
-# The run's fakes are another process, and this step can end before they have removed their files.
+# /tmp is emptied, because the step can end before the fake driver has removed its socket.
 RUN cat image.options >>jvm.options \
   && java @jvm.options -XX:AOTCacheOutput=/health-monitor/health-monitor.aot -Xlog:aot=error \
     -XX:-AOTAdapterCaching -XX:-AOTRecordTraining \
