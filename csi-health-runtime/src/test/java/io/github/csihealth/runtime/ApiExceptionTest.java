@@ -84,6 +84,12 @@ class ApiExceptionTest {
     assertThat(ApiException.of(new ApiAnswer(403, Map.of(), body)).isWebPage()).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"no route", "404 page not found", "\"api\" is unknown", "[1] no route"})
+  void aBodyThatIsNoJsonObjectIsTheMessage(String body) {
+    assertThat(ApiException.of(new ApiAnswer(404, Map.of(), body))).hasMessage("404 " + body);
+  }
+
   @Test
   void anErrorWithoutAResponseIsNoWebPage() {
     assertThat(ApiException.of(new IOException("502 <html>")).isWebPage()).isFalse();

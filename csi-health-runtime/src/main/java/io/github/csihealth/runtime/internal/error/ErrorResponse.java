@@ -1,10 +1,7 @@
 package io.github.csihealth.runtime.internal.error;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Ascii;
-import io.github.csihealth.model.KubernetesJson;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import io.github.csihealth.runtime.internal.supervision.Log;
@@ -14,24 +11,20 @@ import java.time.Duration;
  * What an error response of the API server, or of a gateway, says.
  *
  * @param message the message of the Kubernetes {@code Status} in the body, or the start of a body
- *     that is not JSON
+ *     that is not a JSON object
  * @param retryAfter how long the server asks to wait; zero if it does not
  */
 public record ErrorResponse(int status, String message, Duration retryAfter) {
-  /** How many characters of a body that is not JSON serve as its message. */
+  /** How many characters of a body that is not a JSON object serve as its message. */
   private static final int MAX_BODY_IN_MESSAGE = 200;
 
   /** The same limit as {@link ApiAnswer#retryAfter} has for the header. */
   private static final int MAX_RETRY_AFTER_SECONDS = 3600;
 
-  private static final ObjectMapper JSON = KubernetesJson.newMapper();
-
   public static ErrorResponse parse(ApiAnswer response) {
     Duration retryAfter = response.retryAfter();
-    JsonNode body;
-    try {
-      body = JSON.readTree(response.body());
-    } catch (JsonProcessingException e) {
+    JsonNode body = Response.parse(response.body());
+    if (!body.isObject()) {
       String start = Ascii.truncate(response.body(), MAX_BODY_IN_MESSAGE, "...");
       return new ErrorResponse(response.status(), start, retryAfter);
     }
