@@ -85,7 +85,15 @@ class ApiExceptionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"no route", "404 page not found", "\"api\" is unknown", "[1] no route"})
+  @ValueSource(
+      strings = {
+        "no route",
+        "404 page not found",
+        "\"api\" is unknown",
+        "[1] no route",
+        "\"no route\"",
+        "[\"no route\"]"
+      })
   void aBodyThatIsNoJsonObjectIsTheMessage(String body) {
     assertThat(ApiException.of(new ApiAnswer(404, Map.of(), body))).hasMessage("404 " + body);
   }
