@@ -1,6 +1,7 @@
 package io.github.csihealth.csi.internal.poll;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.time.Duration;
 import java.util.Map;
@@ -16,6 +17,7 @@ final class ListFollowUp {
   private final ControllerGetCalls getCalls;
   private final CentralAudit centralAudit;
   private final CautiousAudit cautiousAudit;
+  private final Rotation amongDeparted = new Rotation();
 
   ListFollowUp(
       ControllerGetCalls getCalls, CentralAudit centralAudit, CautiousAudit cautiousAudit) {
@@ -43,22 +45,27 @@ final class ListFollowUp {
    * Calls the driver for the volumes in doubt, and for those that this poll audits.
    *
    * @param unlistedSuspects the volumes that may have been deleted, and that this list omits
+   * @param departed those of them that may need no call; see {@link DepartureSample}
    */
-  ListEvidence callUnlistedVolumes(Poll poll, ListResult list, Set<String> unlistedSuspects) {
+  ListEvidence callUnlistedVolumes(
+      Poll poll, ListResult list, Set<String> unlistedSuspects, Set<String> departed) {
+    var sample = DepartureSample.take(poll, list, departed, amongDeparted);
     Set<String> inDoubt = volumesInDoubt(poll, list.reports(), unlistedSuspects);
     Set<String> audited = takeVolumesToAudit(poll, list.reports(), inDoubt);
     boolean isListMainSource = isListMainSource(poll, list, inDoubt);
     // Calls are spread only if they are the poll's main source of health.
     Duration spread = isListMainSource ? Duration.ZERO : poll.spread();
-    GetResults<String> responses = getCalls.callVolumes(poll.driver(), inDoubt, audited, spread);
+    Set<String> toCall = Sets.difference(inDoubt, sample.deferred()).immutableCopy();
+    GetResults<String> responses = getCalls.callVolumes(poll.driver(), toCall, audited, spread);
     centralAudit.recordResponses(audited, responses);
     CautiousAudit.Result audit = CautiousAudit.Result.NONE;
     if (hasCautiousAudit(poll)) {
       cautiousAudit.recordOtherCalls(responses);
       audit = cautiousAudit.run(poll, list, inDoubt);
     }
+    Set<String> stillInDoubt = Sets.difference(inDoubt, sample.clearedBy(responses));
     return new ListEvidence(
-        poll.driver(), list, isListMainSource, inDoubt, audited, responses, audit);
+        poll.driver(), list, isListMainSource, stillInDoubt, audited, responses, audit);
   }
 
   /**

@@ -31,7 +31,8 @@ import java.util.function.Predicate;
  *   <li>The last complete list omits the volume. Only {@link #proveByCallsAlone} waives this.
  * </ol>
  *
- * <p>After a health report, the volume is neither a suspect nor missing.
+ * <p>After a health report, the volume is neither a suspect nor missing. A {@link DepartureSample}
+ * can also clear a suspect.
  *
  * <p>During a poll, the {@code record} methods note which volumes the driver has. After its calls,
  * the poll uses at most one {@code prove} method, which counts the {@code NOT_FOUND} responses and
@@ -89,6 +90,17 @@ final class MissingVolumes {
   /** Returns a view of the suspects that the last complete list omits, missing ones included. */
   Set<String> unlistedSuspects() {
     return suspectsWith(suspect -> suspect.isUnlisted);
+  }
+
+  /**
+   * Returns the suspects against which the only evidence is that they have left the list. There are
+   * none while another suspect's {@code NOT_FOUND} awaits its proof, since they may share its fate.
+   */
+  Set<String> onlyDeparted() {
+    if (!suspectsWith(suspect -> suspect.notFoundCount > 0 && !suspect.isMissing).isEmpty()) {
+      return Set.of();
+    }
+    return suspectsWith(suspect -> suspect.isUnlisted && !suspect.isMissing);
   }
 
   /**
@@ -155,6 +167,8 @@ final class MissingVolumes {
   /** Proves deletions in a poll that had a complete list, and then called some volumes. */
   void proveWithNewList(ListEvidence evidence) {
     GetResults<String> responses = evidence.responses();
+    // A suspect that is no longer in doubt has been cleared by a sample.
+    unlistedSuspects().retainAll(evidence.inDoubt());
     // Whether the list shows that the backend works, because it can still find volumes.
     boolean listFindsVolumes = evidence.listFindsVolumes();
     if (listFindsVolumes) {

@@ -154,7 +154,9 @@ final class PollStrategy {
     missing.recordList(poll, list);
     tracker.recordAndPublishAll(list.reports());
 
-    ListEvidence evidence = followUp.callUnlistedVolumes(poll, list, missing.unlistedSuspects());
+    ListEvidence evidence =
+        followUp.callUnlistedVolumes(
+            poll, list, missing.unlistedSuspects(), missing.onlyDeparted());
     schedule.recordCompleteList(evidence.listCarriesHealth());
     missing.recordFound(poll, evidence.responses());
     missing.proveWithNewList(evidence);
