@@ -10,7 +10,6 @@ import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,8 +22,9 @@ import java.util.concurrent.ConcurrentHashMap;
  *   <li>A list repeats the earlier conditions of a volume while its check fails. Unlike an RPC for
  *       one volume, a list cannot fail for that volume alone, and Kubernetes' own sidecar takes an
  *       entry without a known status for a recovery.
- *   <li>A list includes a volume that has recovered. If it omitted the volume, each caller would
- *       have to confirm the recovery with an RPC for that volume.
+ *   <li>A list includes a volume that has recovered from a fault or from unknown health. If it
+ *       omitted the volume, each caller would have to confirm the recovery with an RPC for that
+ *       volume.
  * </ul>
  *
  * <p>Instances are thread-safe.
@@ -44,7 +44,7 @@ final class ListedFindings {
   /** The last known health of the unhealthy volumes in the last list. */
   private final Map<String, VolumeHealthReport> known = new ConcurrentHashMap<>();
 
-  /** The volumes that the last list had with a fault, whether found or repeated. */
+  /** The volumes that the last list had with a fault or with unknown health. */
   @GuardedBy("this")
   private Set<String> faulty = Set.of();
 
@@ -66,7 +66,7 @@ final class ListedFindings {
 
   /**
    * Records the reports of a list, and returns those to send: all but the healthy ones of volumes
-   * without a recent fault.
+   * without a recent fault or unknown health.
    *
    * @param startNanos when the scan began. It proves no recovery from a fault that was found later
    */
@@ -77,7 +77,7 @@ final class ListedFindings {
     unhealthy.forEach(
         (volumeId, report) -> known.merge(volumeId, report, (last, next) -> next.after(last)));
 
-    var nowFaulty = new HashSet<>(Maps.filterValues(known, ListedFindings::hasFault).keySet());
+    Set<String> nowFaulty = unhealthy.keySet();
     long now = ticker.read();
     Maps.filterValues(recentlyFaulty, since -> now - since >= RECOVERY_TIME.toNanos())
         .keySet()

@@ -101,12 +101,28 @@ class ListedRecoveriesTest {
   }
 
   @Test
-  void aVolumeThatWasOnlyUnknownHasNoRecovery() {
+  void aVolumeThatWasOnlyUnknownIsListedAsRecoveredToo() {
     listAFault();
     array.disks.put("b", UNKNOWN);
     array.list();
     array.disks.put("b", HEALTHY);
-    assertThat(array.list()).containsOnlyKeys("a");
+    assertThat(array.list()).isEqualTo(Map.of("a", "Slow", "b", ""));
+  }
+
+  @Test
+  void aLostPageCostsNoCallsOnceTheListIsCompleteAgain() {
+    array.create(1000);
+    array.serve(array.serviceWithRecords());
+    var poller = HealthPoller.on(array.driver.channel).withAuditSize(0);
+    array.inventory = () -> Map.of("v0000", HEALTHY);
+    poller.poll(array.created, List.of());
+
+    array.inventory = () -> array.disks;
+    array.lookups.clear();
+    poller.poll(array.created, List.of());
+
+    assertThat(array.created).allMatch(poller::isConfirmed);
+    assertThat(array.lookups).isEmpty();
   }
 
   @Test
