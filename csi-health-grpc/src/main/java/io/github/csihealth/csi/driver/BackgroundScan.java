@@ -1,6 +1,8 @@
 package io.github.csihealth.csi.driver;
 
 import com.google.common.base.Ticker;
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Iterables;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.csihealth.csi.internal.calls.SourceThreads;
 import io.github.csihealth.csi.internal.causes.Causes;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +25,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Instances are thread-safe.
  */
 final class BackgroundScan {
-  /** The pause between two scans is the maximum age divided by this. */
+  /** The longest pause between two scans is the maximum age divided by this. */
   private static final int PAUSES_PER_MAX_AGE = 4;
+
+  /** A result must outlast its own scan, one that fails, and the retry of that one. */
+  private static final int SCANS_PER_MAX_AGE = 3;
 
   /** Scans stop if no RPC has needed them for this long, as after the server has stopped. */
   private static final Duration MAX_IDLE_TIME = Duration.ofHours(1);
@@ -53,8 +59,13 @@ final class BackgroundScan {
   @GuardedBy("this")
   private @Nullable List<CompletableFuture<Boolean>> waiters;
 
+  /** The scans that were younger than the maximum age when the last one ended, the latest first. */
   @GuardedBy("this")
-  private @Nullable Scan latest;
+  private List<Scan> scans = List.of();
+
+  /** Whether the last scan has neither failed nor lost many volumes. False before the first. */
+  @GuardedBy("this")
+  private boolean wasLastScanGood;
 
   @GuardedBy("this")
   private String lastOutcome = "the first scan has not ended yet";
@@ -116,19 +127,55 @@ final class BackgroundScan {
   }
 
   private void endScan(@Nullable Scan scan, @Nullable Throwable error) {
+    Duration pauseTime = choosePause(scan, error);
     List<CompletableFuture<Boolean>> waiting = recordOutcome(scan, error);
     var pause = new CompletableFuture<Void>();
-    threads.failAfter(pause, maxAge.dividedBy(PAUSES_PER_MAX_AGE));
+    threads.failAfter(pause, pauseTime);
     var _ = pause.whenComplete((result, timeIsUp) -> scanOrStop());
     waiting.forEach(waiter -> waiter.complete(true));
+  }
+
+  /**
+   * Returns the pause after a scan that is not recorded yet. The first scan that fails or loses
+   * many volumes is repeated at once, unless the backend is throttling. So the result before it is
+   * replaced in time.
+   */
+  private synchronized Duration choosePause(@Nullable Scan scan, @Nullable Throwable error) {
+    boolean isGood = scan != null && !hasLostManyVolumes(scan);
+    boolean isThrottled =
+        error != null && Causes.statusOf(error).getCode() == Status.Code.RESOURCE_EXHAUSTED;
+    boolean isRetryDue = wasLastScanGood && !isGood && !isThrottled;
+    wasLastScanGood = isGood;
+    if (isRetryDue) {
+      return Duration.ZERO;
+    }
+    Duration longest = maxAge.dividedBy(PAUSES_PER_MAX_AGE);
+    if (scan == null) {
+      return longest;
+    }
+    Duration spareTime = maxAge.minus(ageOf(scan).multipliedBy(SCANS_PER_MAX_AGE));
+    return spareTime.isNegative() ? Duration.ZERO : Comparators.min(longest, spareTime);
+  }
+
+  /** Returns whether a scan lacks more volumes of the previous one than its lookups can cover. */
+  @GuardedBy("this")
+  private boolean hasLostManyVolumes(Scan scan) {
+    if (scans.isEmpty()) {
+      return false;
+    }
+    Scan previous = scans.getFirst();
+    Stream<String> volumeIds = previous.reports().keySet().stream();
+    return volumeIds.filter(id -> scan.lacks(id) && !previous.lacks(id)).count()
+        > OmittedVolumes.MAX_LOOKUPS;
   }
 
   /** Records how a scan has ended, and returns the RPCs that have waited for it. */
   private synchronized List<CompletableFuture<Boolean>> recordOutcome(
       @Nullable Scan scan, @Nullable Throwable error) {
     if (scan != null) {
-      latest = scan;
-      Duration time = Duration.ofNanos(ticker.read() - scan.startNanos());
+      scans = Stream.concat(Stream.of(scan), currentScans().stream()).toList();
+      lookups.forgetReplacedBy(scan);
+      Duration time = ageOf(scan);
       lastOutcome = "the last scan took " + time;
       logIfTooSlow(time);
     } else if (error != null) {
@@ -141,16 +188,16 @@ final class BackgroundScan {
     return waiting;
   }
 
-  /** Logs if a result will reach the maximum age before an equally slow scan replaces it. */
+  /** Logs if a result can reach the maximum age before equally slow scans replace it. */
   private void logIfTooSlow(Duration time) {
-    if (time.multipliedBy(2).plus(maxAge.dividedBy(PAUSES_PER_MAX_AGE)).compareTo(maxAge) < 0) {
+    if (time.multipliedBy(SCANS_PER_MAX_AGE).compareTo(maxAge) <= 0) {
       log.clear(ProblemLog.NO_VOLUME);
       return;
     }
     log.report(
         ProblemLog.NO_VOLUME,
         /* key= */ "slow",
-        "a scan took %s, so lists will fail at times. Raise the maximum age from %s to at least three times that"
+        "a scan took %s, so lists can fail at times. Raise the maximum age from %s to at least three times that"
             .formatted(time, maxAge));
   }
 
@@ -179,13 +226,13 @@ final class BackgroundScan {
   }
 
   private synchronized Listing listCurrentScan() {
-    Scan scan = currentScan();
-    if (scan == null) {
+    List<Scan> current = currentScans();
+    if (current.isEmpty()) {
       throw Status.UNAVAILABLE.withDescription(whyNoScan()).asRuntimeException();
     }
-    long startNanos = scan.startNanos();
-    return new Listing(
-        listed.recordList(lookups.applyTo(scan), startNanos), () -> hasPassed(maxAge, startNanos));
+    var reports = lookups.applyTo(current.getFirst(), current.subList(1, current.size()));
+    long startNanos = current.getFirst().startNanos();
+    return new Listing(listed.recordList(reports, startNanos), () -> hasPassed(maxAge, startNanos));
   }
 
   /**
@@ -221,7 +268,16 @@ final class BackgroundScan {
 
   @GuardedBy("this")
   private @Nullable Scan currentScan() {
-    return latest == null || hasPassed(maxAge, latest.startNanos()) ? null : latest;
+    return Iterables.getFirst(currentScans(), null);
+  }
+
+  @GuardedBy("this")
+  private List<Scan> currentScans() {
+    return scans.stream().filter(scan -> !hasPassed(maxAge, scan.startNanos())).toList();
+  }
+
+  private Duration ageOf(Scan scan) {
+    return Duration.ofNanos(ticker.read() - scan.startNanos());
   }
 
   @GuardedBy("this")

@@ -27,7 +27,8 @@ final class ControllerRpcs {
       new LastFindings<>(VolumeHealthReport::after);
   private final ListedFindings listed;
   private final LatestLookups lookups;
-  private final SourceCalls<Optional<VolumeFindings>> volumes;
+  private final DeletionProof proof;
+  private final VolumeLookups volumes;
   private final List<HealthMethod> methods = new ArrayList<>();
   private final LegacySources legacySources;
   private final @Nullable BackgroundScan backgroundScan;
@@ -40,6 +41,7 @@ final class ControllerRpcs {
     this.sources = sources;
     this.listed = new ListedFindings(pipelines.ticker());
     this.lookups = new LatestLookups(listed, pipelines.ticker(), maxAge);
+    this.proof = new DeletionProof(pipelines.ticker());
     this.volumes = connectVolumes(pipelines);
 
     Listing.Source list = null;
@@ -92,7 +94,7 @@ final class ControllerRpcs {
       return CompletableFuture.completedFuture(
           Optional.of(VolumeFindings.of(request.volumeId(), HEALTHY, HEALTHY)));
     }
-    return volumes.call(request);
+    return volumes.forRpc(request);
   }
 
   /** No lookup follows a listed recovery, so nothing else would end the repeats of the fault. */
@@ -111,30 +113,37 @@ final class ControllerRpcs {
     lastFindings.forget(new VolumeKey(volumeId, /* publishPath= */ ""));
   }
 
-  private SourceCalls<Optional<VolumeFindings>> connectVolumes(SourcePipelines pipelines) {
+  private VolumeLookups connectVolumes(SourcePipelines pipelines) {
     HealthSource<Optional<VolumeHealthReport>> source = requireNonNull(sources.volumes());
     CreatedVolumes created = sources.created();
     boolean listsUseLookups =
         sources.list() != null && (created != null || sources.maxScanAge() != null);
-    return pipelines.forControllerVolumes(
-        created == null ? source : created.withDeletions(source),
-        lastFindings,
-        (volumeId, report, startNanos) -> {
-          listed.recordVolume(volumeId, report);
-          if (listsUseLookups) {
-            lookups.record(volumeId, report, startNanos);
-          }
-        });
+    var calls =
+        pipelines.forControllerVolumes(
+            created == null ? source : created.withDeletions(source, proof),
+            lastFindings,
+            (volumeId, report, startNanos) -> {
+              listed.recordVolume(volumeId, report);
+              if (listsUseLookups) {
+                lookups.record(volumeId, report, startNanos);
+              }
+            });
+    var samples =
+        pipelines.forSamples(
+            request -> created != null && created.findsAnyVolume(source, request.secrets(), proof));
+    return new VolumeLookups(calls, samples, proof);
   }
 
   private Listing.Source connectList(SourcePipelines pipelines) {
     var calls =
         pipelines.forList(
-            requireNonNull(sources.list()),
-            sources.created(),
-            new OmittedVolumes(volumes, lookups, pipelines.threads()),
+            sources,
+            new OmittedVolumes(volumes, lookups),
             /* lookupTime= */ pipelines.timeout().dividedBy(2),
-            scan -> Listing.of(listed.recordList(lookups.applyTo(scan), scan.startNanos())));
+            scan ->
+                Listing.of(
+                    listed.recordList(
+                        lookups.applyTo(scan, /* earlierScans= */ List.of()), scan.startNanos())));
     return calls::apply;
   }
 
@@ -144,9 +153,8 @@ final class ControllerRpcs {
         pipelines
             .inBackground(/* timeout= */ maxAge)
             .forList(
-                requireNonNull(sources.list()),
-                sources.created(),
-                new OmittedVolumes(connectVolumes(forLookups), lookups, forLookups.threads()),
+                sources,
+                new OmittedVolumes(connectVolumes(forLookups), lookups),
                 Comparators.min(pipelines.timeout().dividedBy(2), maxAge.dividedBy(8)),
                 Function.<Scan>identity());
     return new BackgroundScan(

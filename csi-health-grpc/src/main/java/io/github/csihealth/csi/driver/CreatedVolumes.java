@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.grpc.StatusException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -29,6 +30,9 @@ final class CreatedVolumes {
           new VolumeHealthCondition(
               INACCESSIBLE, NOT_FOUND, "the volume was deleted on the storage backend"));
 
+  private static final String UNPROVEN =
+      "the backend does not have the volume. It counts as deleted only once another volume is found, because an outage or the wrong credentials can hide all volumes";
+
   private final Callable<? extends Collection<String>> ids;
   private final ProblemLog log = new ProblemLog("createdVolumes");
   private volatile @Nullable Set<String> lastRead;
@@ -41,25 +45,67 @@ final class CreatedVolumes {
     return report.conditions().stream().anyMatch(fault -> fault.reason().equals(NOT_FOUND));
   }
 
-  /** Returns a source that reports a created volume as deleted if {@code source} lacks it. */
+  /**
+   * Returns a source that reports a created volume as deleted if {@code source} lacks it, and
+   * either the deletion is proven or the driver has no other volume. Without that, the call fails.
+   */
   HealthSource<Optional<VolumeHealthReport>> withDeletions(
-      HealthSource<Optional<VolumeHealthReport>> source) {
+      HealthSource<Optional<VolumeHealthReport>> source, DeletionProof proof) {
     return request -> {
+      String volumeId = request.volumeId();
       // The record is read before and after the lookup, because CreateVolume or DeleteVolume may
       // run concurrently.
       boolean wasCreated;
       try {
-        wasCreated = read().contains(request.volumeId());
+        wasCreated = read().contains(volumeId);
       } catch (StatusException unreadable) {
         // The health of a volume that the backend has does not depend on the record.
         return Optional.of(lookUp(source, request).orElseThrow(() -> unreadable));
       }
-      Optional<VolumeHealthReport> onBackend = lookUp(source, request);
-      if (onBackend.isEmpty() && wasCreated && read().contains(request.volumeId())) {
+      if (!wasCreated) {
+        return lookUp(source, request);
+      }
+      boolean isProvable = proof.isProvable(volumeId);
+      Optional<VolumeHealthReport> onBackend = lookUpAndRecordFound(source, request, proof);
+      if (onBackend.isPresent()) {
+        return onBackend;
+      }
+      Collection<String> created = read();
+      if (!created.contains(volumeId)) {
+        return Optional.empty();
+      }
+      if (isProvable || created.size() == 1) {
         return Optional.of(DELETED);
       }
-      return onBackend;
+      proof.recordMiss(volumeId);
+      throw Status.UNAVAILABLE.withDescription(UNPROVEN).asException();
     };
+  }
+
+  /** Looks up a few volumes until one is found, and returns whether that has happened. */
+  boolean findsAnyVolume(
+      HealthSource<Optional<VolumeHealthReport>> source,
+      Map<String, String> secrets,
+      DeletionProof proof)
+      throws Exception {
+    for (String volumeId : proof.takeSample(copyForList())) {
+      var request = HealthRequest.ofVolumeId(volumeId, secrets);
+      if (lookUpAndRecordFound(source, request, proof).filter(Scan::provesExistence).isPresent()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static Optional<VolumeHealthReport> lookUpAndRecordFound(
+      HealthSource<Optional<VolumeHealthReport>> source, HealthRequest request, DeletionProof proof)
+      throws Exception {
+    long startStep = proof.nextStep();
+    Optional<VolumeHealthReport> onBackend = lookUp(source, request);
+    if (onBackend.filter(Scan::provesExistence).isPresent()) {
+      proof.recordFound(request.volumeId(), startStep);
+    }
+    return onBackend;
   }
 
   private static Optional<VolumeHealthReport> lookUp(

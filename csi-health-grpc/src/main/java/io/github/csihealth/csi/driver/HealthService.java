@@ -238,13 +238,15 @@ public final class HealthService {
    * reasons and messages apply here too.
    *
    * <p>Return every volume that the backend has, including the healthy ones. A volume that the
-   * source omits counts as healthy, unless {@link #createdVolumes} has its ID.
+   * source omits counts as healthy, unless {@link #createdVolumes} has its ID. Pass a source that
+   * returns only faults to {@link #listFaults} instead.
    *
    * <p>The response leaves out healthy volumes, except for those that have recovered. If a list had
-   * a volume with a fault, and the source says that it is healthy, the volume is listed without
-   * conditions, so that callers need no RPC to confirm that. This lasts for 15 minutes from the
-   * first list without the fault, for up to 100,000 volumes. Then at most ten volumes leave each
-   * list, because a caller may check each for a deletion. A restart forgets the recoveries.
+   * a volume with a fault or with unknown health, and the source says that it is healthy, the
+   * volume is listed without conditions, so that callers need no RPC to confirm that. This lasts
+   * for 15 minutes from the first such list, for up to 100,000 volumes. Then at most ten volumes
+   * leave each list, because a caller may check each for a deletion. A restart forgets the
+   * recoveries.
    *
    * <p>If you cannot determine the health of some volumes, return {@link
    * VolumeHealthReport#UNKNOWN} for them. If you cannot determine it for any, throw an exception.
@@ -261,7 +263,28 @@ public final class HealthService {
    */
   public HealthService list(HealthSource<Map<String, VolumeHealthReport>> source) {
     Libraries.requireProtobuf();
-    return withController(controller.withList(requireNonNull(source, "source")));
+    return withController(
+        controller.withList(requireNonNull(source, "source"), /* onlyFaults= */ false));
+  }
+
+  /**
+   * Returns a service like {@link #list} does, for a source that returns only the unhealthy
+   * volumes, as one that reads a backend's alerts does. A volume that the source omits counts as
+   * healthy, even if {@link #createdVolumes} has its ID. The source may still return some healthy
+   * volumes.
+   *
+   * <p>Prefer {@code list} if the backend has an inventory. This source cannot show that a volume
+   * is gone, so the service must look up all volumes in turns, and a deletion among 3,000 volumes
+   * can go unnoticed for 60 lists. Nor can it show that a deleted volume is back, so each one needs
+   * a lookup for each list. If more than 50 are deleted, some are unknown between their lookups.
+   *
+   * @param source returns the reports of all unhealthy volumes, by the volume ID that {@code
+   *     CreateVolume} returned. It must throw if it cannot read all of them
+   */
+  public HealthService listFaults(HealthSource<Map<String, VolumeHealthReport>> source) {
+    Libraries.requireProtobuf();
+    return withController(
+        controller.withList(requireNonNull(source, "source"), /* onlyFaults= */ true));
   }
 
   /**
@@ -275,25 +298,35 @@ public final class HealthService {
    * driver without such a record needs the options that {@code CsiSource}, in {@code
    * csi-health-runtime}, describes.
    *
+   * <p><b>Outages.</b> A backend can look empty, as with the credentials of the wrong account. So
+   * when a volume goes missing, the service looks up at most four other volumes, unless another
+   * lookup has found one meanwhile. If it finds one, it looks up the missing volume again, and
+   * reports the deletion. Otherwise the health is unknown: a list says so, and an RPC for that
+   * volume fails with {@code UNAVAILABLE}. The deletion of a driver's only volume needs no such
+   * proof.
+   *
    * <p><b>Lists.</b> An inventory can lag, so only a lookup of one volume proves its deletion, and
-   * only a lookup ends it. After each call of the {@link #list} source, the service looks up the
-   * created volumes that it omits, with the secrets of the list request. It makes at most 50
-   * lookups, four at a time, and waits for at most half of the timeout. It stops early after {@code
-   * RESOURCE_EXHAUSTED} or {@code UNAUTHENTICATED}. The volumes take turns, and up to half of the
-   * turns go to those whose last lookup has found a fault or has failed.
+   * only a lookup ends it. After each call of the {@link #list} source, the service looks up 50 of
+   * the created volumes that it omits, four at a time, with the secrets of the list request. The
+   * volumes take turns, and up to half of the turns go to those whose last lookup has failed. The
+   * lookups stop early after {@code RESOURCE_EXHAUSTED}, {@code UNAUTHENTICATED} or a timeout.
+   *
+   * <p>A list waits for its lookups for at most half of the timeout, and half of the time until its
+   * caller's deadline. Those that end later serve the next list.
    *
    * <p>Until its next turn, an omitted volume is listed as follows:
    *
    * <ul>
-   *   <li>If its last lookup has found it healthy, that counts for 15 minutes. So does a deletion,
-   *       if the list source returns healthy volumes, and so would show that the volume is back.
-   *       Any other fault counts for one minute, or until a list has had it. With {@link
-   *       #scanInBackground}, all count for the maximum age.
+   *   <li>If its last lookup has found it healthy or deleted, that result counts. It expires only
+   *       if lookups stop early so often that the volume misses two rounds of turns.
+   *   <li>Any other fault could end without a scan showing it, and so could a deletion if the
+   *       source is {@link #listFaults} or finds no volume. Each list checks up to 50 such faults
+   *       again, in addition to the turns. A fault that is not checked again counts for one minute,
+   *       or until a list has had it. With {@link #scanInBackground}, it counts for the maximum
+   *       age.
    *   <li>If its last lookup has failed, or has found a fault that no longer counts, it is unknown,
    *       and the list repeats its earlier conditions.
-   *   <li>Otherwise it is unknown too, unless the list source has never returned a healthy volume.
-   *       Such a source is taken to return only faults, so the volume counts as healthy. A deletion
-   *       among 3,000 volumes can then go unnoticed for 60 lists or more.
+   *   <li>Otherwise it is unknown too, or counts as healthy with {@code listFaults}.
    * </ul>
    *
    * @param ids returns the current IDs. It is called concurrently and for each lookup, so it should
@@ -309,9 +342,14 @@ public final class HealthService {
    * its latest result. Use it if a scan of all volumes can take longer than the timeout.
    *
    * <p>The first scan starts in {@link #addTo}, and each later one a quarter of {@code maxAge}
-   * after the previous one has ended. A scan is interrupted after {@code maxAge}. Its result is
-   * served until {@code maxAge} after its start, even if later scans fail. Without such a result, a
-   * list waits for a running scan until the timeout, and otherwise fails with {@code UNAVAILABLE}.
+   * after the previous one has ended. The pause is shorter if a scan takes more than a quarter of
+   * {@code maxAge}. A scan is interrupted after {@code maxAge}.
+   *
+   * <p>A scan's result is served until {@code maxAge} after its start, even if later scans fail.
+   * For as long, it also fills the gaps of later scans, such as the volumes of a lost page. If a
+   * scan fails or loses more than 50 volumes, it is repeated once without a pause, unless it was
+   * throttled. Without a result, a list waits for a running scan until the timeout, and otherwise
+   * fails with {@code UNAVAILABLE}.
    *
    * <p>{@code ControllerGetVolumeHealth} is answered from the scan if that has the volume as
    * healthy, and the request has no secrets. Any other volume is looked up, and lists prefer that
@@ -351,7 +389,8 @@ public final class HealthService {
    * <p>{@code ControllerGetVolume} waits for the {@link #volumes} source. {@code ListVolumes} waits
    * for the {@link #list} source, whose result also serves the later pages for up to a minute.
    * Without one, it calls the {@code volumes} source for each volume, on at most 128 threads, and
-   * waits for one timeout in total. The sources receive no secrets from these RPCs.
+   * waits for one timeout in total, or longer to prove a deletion. The sources receive no secrets
+   * from these RPCs.
    *
    * <p>If a source fails, the volume is abnormal with a message that starts with {@code
    * HealthUnknown}, because the sidecar reads a missing condition as a recovery. The RPC still

@@ -8,7 +8,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,19 +26,24 @@ import org.jspecify.annotations.Nullable;
 final class LatestLookups {
   private static final int MAX_VOLUMES = 100_000;
 
-  /** For how long lists use a lookup that has found a volume healthy or deleted, or has failed. */
-  private static final Duration MAX_AGE = Duration.ofMinutes(15);
+  /**
+   * For how many rounds of turns lists use a lookup. A volume gets its next turn within that time,
+   * unless lookups are skipped.
+   */
+  private static final int MAX_ROUNDS = 2;
 
-  /** The same for faults whose end no scan would show. Operators act on them. */
+  /** For how long lists use a fault whose end no scan would show. Operators act on faults. */
   private static final Duration MAX_AGE_OF_FAULT = Duration.ofMinutes(1);
 
   /**
    * A lookup's result.
    *
    * @param report empty if the driver does not know the volume
+   * @param turn how many turns had passed when the lookup ended
    * @param isChange whether the previous lookup had another report, or there was none
    */
-  private record Lookup(Optional<VolumeHealthReport> report, long startNanos, boolean isChange) {
+  private record Lookup(
+      Optional<VolumeHealthReport> report, long startNanos, long turn, boolean isChange) {
     boolean isNewerThan(long nanos) {
       return startNanos - nanos >= 0;
     }
@@ -52,9 +57,16 @@ final class LatestLookups {
     }
   }
 
+  /**
+   * The volumes of a scan whose health must come from a lookup.
+   *
+   * @param suspects those whose last lookup has failed, or has found a fault that may end unseen
+   * @param faultsToCheckAgain the number of suspects whose last lookup has not failed
+   */
+  record Candidates(List<String> all, List<String> suspects, int faultsToCheckAgain) {}
+
   private final ListedFindings listed;
   private final Ticker ticker;
-  private final Duration maxAge;
   private final Duration maxAgeOfFault;
   private final ProblemLog log = new ProblemLog("list");
 
@@ -62,9 +74,9 @@ final class LatestLookups {
   private final Map<String, Lookup> lookups =
       CacheBuilder.newBuilder().maximumSize(MAX_VOLUMES).<String, Lookup>build().asMap();
 
-  /** When a list's lookup of each volume has failed, unless one has succeeded since. */
+  /** The volumes for which a list's lookup has failed, unless one has succeeded since. */
   @GuardedBy("this")
-  private final Map<String, Long> failureNanos = new HashMap<>();
+  private final Set<String> failed = new HashSet<>();
 
   /**
    * The volumes for which a list's lookup has found a change that no list has had yet. A slow
@@ -74,23 +86,19 @@ final class LatestLookups {
   @GuardedBy("this")
   private final Set<String> unlistedChanges = new HashSet<>();
 
-  /**
-   * Whether the list source has ever returned a healthy volume. If not, it is taken to return only
-   * the unhealthy ones, so that an omission is its way to say healthy.
-   */
+  /** How many turns the omitted volumes have had, or have lost. It is the clock of the results. */
   @GuardedBy("this")
-  private boolean listsHealthyVolumes;
+  private long turns;
 
   /**
    * Creates an empty history.
    *
-   * @param maxScanAge the maximum age of background scans, which then applies to all lookups; null
+   * @param maxScanAge the maximum age of background scans, which then applies to faults; null
    *     without background scans
    */
   LatestLookups(ListedFindings listed, Ticker ticker, @Nullable Duration maxScanAge) {
     this.listed = listed;
     this.ticker = ticker;
-    this.maxAge = maxScanAge == null ? MAX_AGE : maxScanAge;
     this.maxAgeOfFault = maxScanAge == null ? MAX_AGE_OF_FAULT : maxScanAge;
   }
 
@@ -100,18 +108,17 @@ final class LatestLookups {
       return;
     }
     Lookup last = lookups.get(volumeId);
-    var lookup = new Lookup(report, startNanos, last == null || !last.report().equals(report));
+    var lookup =
+        new Lookup(report, startNanos, turns, last == null || !last.report().equals(report));
     if (last == null || lookup.isNewerThan(last.startNanos())) {
       lookups.put(volumeId, lookup);
-      failureNanos.remove(volumeId);
+      failed.remove(volumeId);
     }
   }
 
-  /** Records that a list starts a lookup. Without an earlier result, the volume turns unknown. */
-  synchronized void recordStart(String volumeId) {
-    if (!isCurrent(volumeId)) {
-      recordFailure(volumeId);
-    }
+  /** Counts a turn, and returns its number, beginning with 1. */
+  synchronized long countTurn() {
+    return ++turns;
   }
 
   /** Records that a list's lookup has succeeded, after {@link #record} has got its result. */
@@ -123,20 +130,47 @@ final class LatestLookups {
   }
 
   synchronized void recordFailure(String volumeId) {
-    failureNanos.put(volumeId, ticker.read());
+    failed.add(volumeId);
   }
 
-  /** Records whether the list source returns healthy volumes. */
+  /** Forgets the failed lookups of the volumes that no longer need one. */
   synchronized void recordScan(Scan scan) {
-    listsHealthyVolumes |= scan.reports().containsValue(VolumeHealthReport.HEALTHY);
-    failureNanos.keySet().removeIf(volumeId -> !needsLookup(volumeId, scan));
+    failed.removeIf(volumeId -> !needsLookup(volumeId, scan));
+  }
+
+  synchronized Candidates candidates(Scan scan) {
+    List<String> all = needingLookup(scan);
+    boolean showsRestores = showsRestores(scan);
+    var suspects = new ArrayList<String>();
+    int faults = 0;
+    for (String volumeId : all) {
+      if (failed.contains(volumeId)) {
+        suspects.add(volumeId);
+      } else if (hasFaultThatMayEndUnseen(volumeId, showsRestores)) {
+        suspects.add(volumeId);
+        faults++;
+      }
+    }
+    return new Candidates(all, suspects, faults);
+  }
+
+  @GuardedBy("this")
+  private List<String> needingLookup(Scan scan) {
+    var volumeIds = new ArrayList<String>();
+    for (String volumeId : scan.created()) {
+      if (needsLookup(volumeId, scan)) {
+        volumeIds.add(volumeId);
+      }
+    }
+    return volumeIds;
   }
 
   /**
    * Returns whether the health of a volume must come from a lookup. That includes a deleted volume
    * that the scan has, because an inventory can lag.
    */
-  synchronized boolean needsLookup(String volumeId, Scan scan) {
+  @GuardedBy("this")
+  private boolean needsLookup(String volumeId, Scan scan) {
     if (!scan.created().contains(volumeId)) {
       return false;
     }
@@ -144,10 +178,15 @@ final class LatestLookups {
     return !scan.reports().containsKey(volumeId) || (lookup != null && lookup.isDeletion());
   }
 
-  /** Returns whether the last lookup of a volume has found a fault, or has recently failed. */
-  synchronized boolean isSuspect(String volumeId) {
+  /** Returns whether a scan would show that a deleted volume is back. */
+  private static boolean showsRestores(Scan scan) {
+    return !scan.foundVolumes().isEmpty();
+  }
+
+  @GuardedBy("this")
+  private boolean hasFaultThatMayEndUnseen(String volumeId, boolean showsRestores) {
     Lookup lookup = lookups.get(volumeId);
-    return hasFailed(volumeId) || (lookup != null && lookup.isFault());
+    return lookup != null && lookup.isFault() && !(lookup.isDeletion() && showsRestores);
   }
 
   /** Returns whether the scan says that a volume is healthy, and no lookup overrides that. */
@@ -163,86 +202,102 @@ final class LatestLookups {
     return lookup.report().isPresent() && !lookup.isFault();
   }
 
-  /** Returns the reports of a scan with the lookups applied, and forgets those that it replaces. */
-  synchronized Map<String, VolumeHealthReport> applyTo(Scan scan) {
-    var reports = new LinkedHashMap<>(scan.reports());
-    for (String volumeId : List.copyOf(lookups.keySet())) {
-      Lookup lookup = lookups.get(volumeId);
-      if (lookup == null || needsLookup(volumeId, scan)) {
-        continue;
-      }
-      if (!lookup.isNewerThan(scan.startNanos())) {
+  /** Forgets the lookups whose place a scan takes. */
+  synchronized void forgetReplacedBy(Scan scan) {
+    for (var entry : List.copyOf(lookups.entrySet())) {
+      String volumeId = entry.getKey();
+      boolean isStillNeeded =
+          entry.getValue().isNewerThan(scan.startNanos())
+              || needsLookup(volumeId, scan)
+              || scan.lacks(volumeId);
+      if (!isStillNeeded) {
         lookups.remove(volumeId);
-      } else if (lookup.report().isPresent()) {
-        reports.put(volumeId, lookup.report().get().after(reports.get(volumeId)));
-      } else {
-        reports.remove(volumeId);
       }
     }
-    int unknown = 0;
-    for (String volumeId : scan.created()) {
-      if (needsLookup(volumeId, scan)) {
-        Optional<VolumeHealthReport> report = reportFromLookup(volumeId, scan);
-        report.ifPresent(found -> reports.put(volumeId, found));
-        unknown += report.equals(Optional.of(UNKNOWN)) ? 1 : 0;
+  }
+
+  /**
+   * Returns the reports of a scan with the lookups applied.
+   *
+   * @param earlierScans the scans that are still young enough to fill its gaps, the latest first
+   */
+  synchronized Map<String, VolumeHealthReport> applyTo(Scan scan, List<Scan> earlierScans) {
+    forgetReplacedBy(scan);
+    var reports = new LinkedHashMap<>(scan.reports());
+    for (var entry : lookups.entrySet()) {
+      String volumeId = entry.getKey();
+      Lookup lookup = entry.getValue();
+      if (lookup.isNewerThan(scan.startNanos()) && !needsLookup(volumeId, scan)) {
+        reports.compute(
+            volumeId, (_, scanned) -> lookup.report().map(r -> r.after(scanned)).orElse(null));
       }
+    }
+    List<String> omitted = needingLookup(scan);
+    boolean showsRestores = showsRestores(scan);
+    for (String volumeId : omitted) {
+      reportFromLookup(volumeId, scan, showsRestores, /* turnsPerRound= */ omitted.size())
+          .ifPresent(report -> reports.put(volumeId, report));
+    }
+    if (!earlierScans.isEmpty()) {
+      fillGaps(reports, earlierScans);
     }
     unlistedChanges.clear();
-    logUnknown(unknown);
+    logUnknown(omitted.stream().map(reports::get).filter(UNKNOWN::equals).count());
     return reports;
   }
 
   /** Returns the report of a volume that needs a lookup, or empty to leave it out of the list. */
   @GuardedBy("this")
-  private Optional<VolumeHealthReport> reportFromLookup(String volumeId, Scan scan) {
+  private Optional<VolumeHealthReport> reportFromLookup(
+      String volumeId, Scan scan, boolean showsRestores, int turnsPerRound) {
     Lookup lookup = lookups.get(volumeId);
-    if (lookup == null) {
-      return reportWithoutLookup(volumeId);
-    }
-    // A scan that has a deleted volume either lags, or shows that the volume was restored.
-    boolean isContradicted =
-        scan.reports().containsKey(volumeId) && !lookup.isNewerThan(scan.startNanos());
-    if (isCurrent(volumeId) && !hasFailed(volumeId) && !isContradicted) {
+    if (lookup != null && counts(volumeId, lookup, scan, showsRestores, turnsPerRound)) {
       return lookup.report();
     }
-    if (lookup.isFault()) {
+    if (lookup != null && lookup.isFault()) {
       listed.rememberForNextList(volumeId, lookup.report().orElseThrow());
       return Optional.of(UNKNOWN);
     }
-    return reportWithoutLookup(volumeId);
+    if (scan.hasOnlyFaults() && !failed.contains(volumeId)) {
+      return Optional.empty();
+    }
+    return Optional.of(UNKNOWN);
   }
 
+  /** Returns whether a list may report what the last lookup of a volume has found. */
   @GuardedBy("this")
-  private Optional<VolumeHealthReport> reportWithoutLookup(String volumeId) {
-    return listsHealthyVolumes || hasFailed(volumeId) ? Optional.of(UNKNOWN) : Optional.empty();
-  }
-
-  @GuardedBy("this")
-  private boolean isCurrent(String volumeId) {
-    Lookup lookup = lookups.get(volumeId);
-    if (lookup == null) {
+  private boolean counts(
+      String volumeId, Lookup lookup, Scan scan, boolean showsRestores, int turnsPerRound) {
+    // A scan that has a deleted volume either lags, or shows that the volume was restored.
+    boolean isContradicted =
+        scan.reports().containsKey(volumeId) && !lookup.isNewerThan(scan.startNanos());
+    boolean isOutdated = turns - lookup.turn() > (long) MAX_ROUNDS * turnsPerRound;
+    if (isContradicted || isOutdated || failed.contains(volumeId)) {
       return false;
     }
-    if (unlistedChanges.contains(volumeId)) {
-      return isWithin(maxAge, lookup.startNanos());
+    if (hasFaultThatMayEndUnseen(volumeId, showsRestores) && !unlistedChanges.contains(volumeId)) {
+      return Duration.ofNanos(ticker.read() - lookup.startNanos()).compareTo(maxAgeOfFault) < 0;
     }
-    // Only a source that returns healthy volumes would show that a deleted volume is back.
-    boolean isBackedByScans = lookup.isDeletion() && listsHealthyVolumes;
-    boolean mayEndSoon = lookup.isFault() && !isBackedByScans;
-    return isWithin(mayEndSoon ? maxAgeOfFault : maxAge, lookup.startNanos());
+    return true;
   }
 
+  /** Replaces unknown health with that of an earlier scan, unless a lookup has followed it. */
   @GuardedBy("this")
-  private boolean hasFailed(String volumeId) {
-    Long nanos = failureNanos.get(volumeId);
-    return nanos != null && isWithin(maxAge, nanos);
+  private void fillGaps(Map<String, VolumeHealthReport> reports, List<Scan> earlierScans) {
+    for (var entry : reports.entrySet()) {
+      String volumeId = entry.getKey();
+      boolean isGap = entry.getValue().state() == HealthState.UNKNOWN;
+      if (isGap && !lookups.containsKey(volumeId) && !failed.contains(volumeId)) {
+        earlierScans.stream()
+            .filter(earlier -> !earlier.lacks(volumeId))
+            .findFirst()
+            .map(earlier -> earlier.reports().get(volumeId))
+            .ifPresent(entry::setValue);
+      }
+    }
   }
 
-  private boolean isWithin(Duration age, long nanos) {
-    return Duration.ofNanos(ticker.read() - nanos).compareTo(age) < 0;
-  }
-
-  private void logUnknown(int count) {
+  private void logUnknown(long count) {
     if (count == 0) {
       log.clear(ProblemLog.NO_VOLUME);
       return;
@@ -250,7 +305,7 @@ final class LatestLookups {
     log.report(
         ProblemLog.NO_VOLUME,
         /* key= */ "omitted",
-        "the health of %s created volumes is unknown, because the source omits them, and their lookups have failed or wait for their turn. Return every volume that the backend has, under the ID that CreateVolume returned"
+        "the health of %s created volumes is unknown, because the source omits them, and their lookups have failed or wait for their turn. Return every volume that the backend has, under the ID that CreateVolume returned. If the source returns only faults, pass it to listFaults() instead of list()"
             .formatted(count));
   }
 }

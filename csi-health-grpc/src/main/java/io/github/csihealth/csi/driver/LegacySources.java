@@ -5,7 +5,6 @@ import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -20,15 +19,14 @@ import org.jspecify.annotations.Nullable;
  * @param truncationLog logs the conditions whose message is truncated
  */
 record LegacySources(
-    SourceCalls<Optional<VolumeFindings>> volumes,
-    SourceCalls<Optional<VolumeFindings>> volumesForLists,
+    VolumeLookups volumes,
+    VolumeLookups volumesForLists,
     @Nullable SharedScan list,
     ProblemLog truncationLog) {
 
   private static final int MAX_LIST_THREADS = 128;
 
-  static LegacySources of(
-      SourceCalls<Optional<VolumeFindings>> volumes, Listing.@Nullable Source list, Ticker ticker) {
+  static LegacySources of(VolumeLookups volumes, Listing.@Nullable Source list, Ticker ticker) {
     return new LegacySources(
         volumes,
         volumes.limitedTo(MAX_LIST_THREADS),
@@ -58,10 +56,9 @@ record LegacySources(
   }
 
   /** Calls a source for one volume. It passes no secrets, because the legacy RPCs have none. */
-  private static CompletableFuture<VolumeHealth> fetchFrom(
-      SourceCalls<Optional<VolumeFindings>> source, String volumeId) {
+  private static CompletableFuture<VolumeHealth> fetchFrom(VolumeLookups source, String volumeId) {
     return source
-        .call(HealthRequest.ofVolumeId(volumeId, Map.of()))
+        .forRpc(HealthRequest.ofVolumeId(volumeId, Map.of()))
         .thenApply(findings -> HealthResponses.orNotFound(findings.map(VolumeFindings::plain)));
   }
 }

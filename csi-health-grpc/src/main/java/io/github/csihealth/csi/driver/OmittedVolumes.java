@@ -2,18 +2,15 @@ package io.github.csihealth.csi.driver;
 
 import com.google.common.collect.Ordering;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.github.csihealth.csi.internal.calls.SourceThreads;
 import io.github.csihealth.csi.internal.causes.Causes;
 import io.grpc.Context;
 import io.grpc.Status;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -24,22 +21,24 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>Instances are thread-safe.
  */
 final class OmittedVolumes {
-  private static final int MAX_LOOKUPS = 50;
+  /** How many volumes get a turn for each scan, apart from those whose fault is checked again. */
+  static final int MAX_LOOKUPS = 50;
+
   private static final int MAX_CONCURRENT_LOOKUPS = 4;
 
   /** The turn of a volume that has had none. */
   private static final long NEVER = 0;
 
-  private final SourceCalls<?> volumes;
+  private final VolumeLookups volumes;
   private final LatestLookups lookups;
-  private final SourceThreads threads;
 
   /** The number of each volume's last turn. */
   @GuardedBy("this")
   private final Map<String, Long> turns = new HashMap<>();
 
+  /** The volumes whose lookups for the latest scan have not begun. */
   @GuardedBy("this")
-  private long lastTurn = NEVER;
+  private Queue<String> waitingForLatestScan = new ConcurrentLinkedQueue<>();
 
   /**
    * Creates the lookups for one list source.
@@ -47,57 +46,50 @@ final class OmittedVolumes {
    * @param volumes the calls of the source for one volume, which record their results in {@code
    *     lookups}
    */
-  OmittedVolumes(SourceCalls<?> volumes, LatestLookups lookups, SourceThreads threads) {
+  OmittedVolumes(VolumeLookups volumes, LatestLookups lookups) {
     this.volumes = volumes;
     this.lookups = lookups;
-    this.threads = threads;
   }
 
   /**
-   * Starts the lookups for a scan. The future never fails, and completes when they have ended or
-   * the time is up. A lookup that is still running then serves the next list.
+   * Starts the lookups for a scan, in place of those that still wait from the previous scan. A
+   * lookup that ends after its list serves the next list.
    *
    * @param list the request that has started the scan, whose secrets the lookups get
    * @param context the gRPC context of that request
+   * @param onEnd runs when the lookups have ended, whether or not they have succeeded
    */
-  CompletableFuture<Scan> lookUp(Scan scan, HealthRequest list, Context context, Duration time) {
+  void lookUp(Scan scan, HealthRequest list, Context context, Runnable onEnd) {
+    volumes.proof().recordScan(scan);
     lookups.recordScan(scan);
-    var round = new Round(choose(scan), list.secrets(), context);
-    if (!round.waiting.isEmpty()) {
-      threads.failAfter(round.ended, time);
-    }
+    var batch = new Batch(replaceWaiting(scan), list.secrets(), context, onEnd);
     for (int i = 0; i < MAX_CONCURRENT_LOOKUPS; i++) {
-      round.startNext();
+      batch.startNext();
     }
-    return round.ended.handle((result, timeout) -> scan);
   }
 
   /**
-   * Returns the volumes whose turn it is. Suspects alternate with the others, so that neither can
-   * keep the other kind waiting.
+   * Ends the waits from the previous scan, and returns the volumes whose turn it is. Those that
+   * have waited longest alternate with the suspects, so that neither can keep the other kind
+   * waiting.
    */
-  private synchronized Queue<String> choose(Scan scan) {
+  private synchronized Queue<String> replaceWaiting(Scan scan) {
     turns.keySet().retainAll(scan.created());
-    var suspects = new ArrayList<String>();
-    var others = new ArrayList<String>();
-    for (String volumeId : scan.created()) {
-      if (lookups.needsLookup(volumeId, scan)) {
-        (lookups.isSuspect(volumeId) ? suspects : others).add(volumeId);
-      }
-    }
+    LatestLookups.Candidates candidates = lookups.candidates(scan);
+    int limit = MAX_LOOKUPS + Math.min(MAX_LOOKUPS, candidates.faultsToCheckAgain());
     var byTurn = Ordering.from(Comparator.comparingLong(this::turnOf));
-    List<String> nextOthers = byTurn.leastOf(others, MAX_LOOKUPS);
-    List<String> nextSuspects = byTurn.leastOf(suspects, MAX_LOOKUPS);
-    var chosen = new ArrayList<String>();
-    for (int i = 0; i < MAX_LOOKUPS; i++) {
-      if (i < nextOthers.size()) {
-        chosen.add(nextOthers.get(i));
-      }
-      if (i < nextSuspects.size()) {
-        chosen.add(nextSuspects.get(i));
+    List<String> longestWaiting = byTurn.leastOf(candidates.all(), limit);
+    List<String> suspects = byTurn.leastOf(candidates.suspects(), limit);
+    var chosen = new LinkedHashSet<String>();
+    for (int i = 0; i < longestWaiting.size(); i++) {
+      chosen.add(longestWaiting.get(i));
+      if (i < suspects.size()) {
+        chosen.add(suspects.get(i));
       }
     }
-    return new ConcurrentLinkedQueue<>(chosen.subList(0, Math.min(MAX_LOOKUPS, chosen.size())));
+    waitingForLatestScan.clear();
+    waitingForLatestScan = new ConcurrentLinkedQueue<>(chosen.stream().limit(limit).toList());
+    return waitingForLatestScan;
   }
 
   private synchronized long turnOf(String volumeId) {
@@ -105,39 +97,38 @@ final class OmittedVolumes {
   }
 
   private synchronized void recordTurn(String volumeId) {
-    lastTurn++;
-    turns.put(volumeId, lastTurn);
+    turns.put(volumeId, lookups.countTurn());
   }
 
   /** The lookups for one scan. Each that ends starts the next, so no thread waits for them. */
-  private final class Round {
+  private final class Batch {
     private final Queue<String> waiting;
     private final Map<String, String> secrets;
     private final Context context;
+    private final Runnable onEnd;
     private final AtomicInteger activeChains = new AtomicInteger(MAX_CONCURRENT_LOOKUPS);
-    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
-    Round(Queue<String> waiting, Map<String, String> secrets, Context context) {
+    Batch(Queue<String> waiting, Map<String, String> secrets, Context context, Runnable onEnd) {
       this.waiting = waiting;
       this.secrets = secrets;
       this.context = context;
+      this.onEnd = onEnd;
     }
 
     void startNext() {
-      String volumeId = ended.isDone() ? null : waiting.poll();
+      String volumeId = waiting.poll();
       if (volumeId != null) {
         context.run(() -> start(volumeId));
       } else if (activeChains.decrementAndGet() == 0) {
-        ended.complete(true);
+        onEnd.run();
       }
     }
 
     private void start(String volumeId) {
       recordTurn(volumeId);
-      lookups.recordStart(volumeId);
       var _ =
           volumes
-              .call(HealthRequest.ofVolumeId(volumeId, secrets))
+              .forList(volumeId, secrets)
               .whenComplete((result, error) -> {
                 if (error == null) {
                   lookups.recordSuccess(volumeId);
@@ -150,9 +141,17 @@ final class OmittedVolumes {
 
     private void fail(String volumeId, Status.Code code) {
       lookups.recordFailure(volumeId);
-      // More lookups would add to an overload, or could lock an account.
-      if (code == Status.Code.RESOURCE_EXHAUSTED || code == Status.Code.UNAUTHENTICATED) {
-        waiting.clear();
+      switch (code) {
+        // More lookups would add to an overload, take more threads, or could lock an account.
+        case RESOURCE_EXHAUSTED, DEADLINE_EXCEEDED, UNAUTHENTICATED -> skipTheOthers();
+        default -> {}
+      }
+    }
+
+    /** The skipped turns still count, so that the results which they would replace grow old. */
+    private void skipTheOthers() {
+      while (waiting.poll() != null) {
+        var _ = lookups.countTurn();
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.github.csihealth.csi.driver;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.common.base.Ticker;
 import com.google.common.collect.Comparators;
@@ -9,6 +10,7 @@ import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.Context;
+import io.grpc.Deadline;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -44,8 +46,12 @@ record SourcePipelines(
    */
   record VolumeKey(String volumeId, String publishPath) {}
 
-  /** The running lookups that follow a call of the list source. */
-  private record Lookups<T>(CompletableFuture<T> result) {}
+  /**
+   * The running lookups that follow a call of the list source.
+   *
+   * @param waiting ends the wait for the lookups when it completes in any way
+   */
+  private record Lookups<T>(CompletableFuture<?> waiting, CompletableFuture<T> result) {}
 
   /** Receives the redacted report of a call for one volume, or empty if it does not exist. */
   interface VolumeListener {
@@ -68,6 +74,11 @@ record SourcePipelines(
       LastFindings<VolumeKey, VolumeHealthReport> lastFindings,
       VolumeListener onResult) {
     return forVolumes("volumes", source, lastFindings, onResult);
+  }
+
+  /** Returns the calls that look up a few created volumes, and return whether one was found. */
+  SourceCalls<Boolean> forSamples(HealthSource<Boolean> findsAnyVolume) {
+    return connect("volumes", findsAnyVolume, VOLUME_ADVICE, (_, isFound, _) -> isFound);
   }
 
   /** Returns the calls of {@link HealthService#nodeVolumes}. */
@@ -114,15 +125,17 @@ record SourcePipelines(
    * Returns a function that calls {@link HealthService#list}, and then looks up the omitted
    * volumes. The lookups are not part of the source's call, so one that hangs cannot fail the list.
    *
-   * @param lookupTime how long to wait for the lookups, if the timeout leaves that much
+   * @param lookupTime how long to wait for the lookups, if the timeout and the callers' deadlines
+   *     leave that much
    * @param lastStep runs after the lookups, once for all requests that share the call
    */
   <T> Function<HealthRequest, CompletableFuture<T>> forList(
-      HealthSource<Map<String, VolumeHealthReport>> source,
-      @Nullable CreatedVolumes created,
+      ControllerSources sources,
       OmittedVolumes omitted,
       Duration lookupTime,
       Function<Scan, T> lastStep) {
+    HealthSource<Map<String, VolumeHealthReport>> source = requireNonNull(sources.list());
+    CreatedVolumes created = sources.created();
     var log = new ProblemLog("list");
     var calls =
         new SourceCalls<Lookups<T>>(
@@ -139,20 +152,29 @@ record SourcePipelines(
                 var safeReports = new SafeReports(request, log);
                 var sanitized =
                     safeReports.sanitizeVolumes(safeReports.dropReportsWithoutId(reports));
+                var scan = new Scan(sanitized, ids, sources.listsOnlyFaults(), startNanos);
                 Duration remaining = timeout.minusNanos(ticker.read() - startNanos);
-                return new Lookups<>(
-                    omitted
-                        .lookUp(
-                            new Scan(sanitized, ids, startNanos),
-                            request,
-                            context,
-                            Comparators.min(lookupTime, remaining))
-                        .thenApply(lastStep));
+                var waiting = new CompletableFuture<Boolean>();
+                threads.failAfter(waiting, Comparators.min(lookupTime, remaining));
+                omitted.lookUp(scan, request, context, () -> waiting.complete(true));
+                return new Lookups<>(waiting, waiting.handle((_, _) -> lastStep.apply(scan)));
               };
             },
             threads,
             timeout);
-    return request -> calls.call(request).thenCompose(Lookups::result);
+    return request -> {
+      Deadline deadline = Context.current().getDeadline();
+      return calls.call(request).thenCompose(lookups -> resultBefore(deadline, lookups));
+    };
+  }
+
+  /** Waits for at most half of a caller's remaining time, so that it can still read the pages. */
+  private <T> CompletableFuture<T> resultBefore(@Nullable Deadline deadline, Lookups<T> lookups) {
+    if (deadline != null) {
+      threads.failAfter(
+          lookups.waiting(), Duration.ofNanos(deadline.timeRemaining(NANOSECONDS) / 2));
+    }
+    return lookups.result();
   }
 
   /** Returns the calls of {@link HealthService#storage}. */

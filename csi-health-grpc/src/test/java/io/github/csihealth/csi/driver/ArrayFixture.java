@@ -99,6 +99,11 @@ final class ArrayFixture implements AutoCloseable {
     return service().createdVolumes(() -> records.call());
   }
 
+  /** Returns a service whose list source is declared to return only faults. */
+  HealthService serviceWithRecordsAndFaults() {
+    return serviceWithRecords().listFaults(request -> inventory.call());
+  }
+
   void serve(HealthService health) {
     serve(health.addTo(emptyController()));
   }

@@ -210,7 +210,7 @@ class BackgroundScanTest {
     array.disks.remove("working");
     array.advance(Duration.ofMinutes(1));
     assertThat(array.list()).containsEntry("working", "VolumeNotFound");
-    assertThat(array.lookups).containsExactly("working");
+    assertThat(array.lookups).containsExactly("working", "slow", "working");
   }
 
   @Test

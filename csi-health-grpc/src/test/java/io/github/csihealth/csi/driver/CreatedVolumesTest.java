@@ -46,7 +46,7 @@ class CreatedVolumesTest {
   void bothRpcsReportADeletionUntilTheDiskIsBack() {
     serveWithDeletedVolume();
     assertThat(array.list()).isEqualTo(Map.of("deleted", DELETED));
-    assertThat(array.lookups).containsExactly("deleted");
+    assertThat(array.lookups).containsExactly("deleted", "working", "deleted");
     assertThat(array.get("deleted")).isEqualTo(DELETED);
     assertThat(array.get("never-created")).isEqualTo("NOT_FOUND");
 
@@ -105,7 +105,9 @@ class CreatedVolumesTest {
   void aRestoredVolumeThatWaitsForItsTurnIsNotConfirmedAsDeleted() {
     array.create(60);
     array.disks.clear();
+    array.create("working");
     array.serve(array.serviceWithRecords());
+    array.get("working");
     array.created.forEach(array::get);
 
     array.create(60);
@@ -119,7 +121,7 @@ class CreatedVolumesTest {
     array.create(3000);
     array.disks.remove("v2999");
     array.inventory = Map::of;
-    array.serve(array.serviceWithRecords());
+    array.serve(array.serviceWithRecordsAndFaults());
 
     for (int i = 1; i < 60; i++) {
       assertThat(array.listNext()).isEmpty();
@@ -129,21 +131,6 @@ class CreatedVolumesTest {
     assertThat(new HashSet<>(array.lookups)).hasSize(3000);
     array.advance(Duration.ofHours(1));
     assertThat(array.listNext()).isEqualTo(Map.of("v2999", DELETED));
-  }
-
-  @Test
-  void whatAnInventoryOmitsIsUnknownUntilItsLookupAndAgainAfterFifteenMinutes() {
-    array.create(60);
-    array.serve(array.serviceWithRecords());
-    array.list();
-    array.inventory = Map::of;
-    assertThat(array.list()).hasSize(10).containsEntry("v0059", "HealthUnknown");
-    assertThat(array.list()).isEmpty();
-
-    array.advance(Duration.ofMinutes(15).minusNanos(1));
-    array.failLookups(Status.RESOURCE_EXHAUSTED, id -> true);
-    assertThat(array.list()).hasSize(1);
-    assertThat(array.listNext()).hasSize(60);
   }
 
   @Test
@@ -158,20 +145,8 @@ class CreatedVolumesTest {
   }
 
   @Test
-  void provenDeletionsStayListedAndLeaveTurnsForTheOthers() {
-    array.create(200);
-    array.disks.clear();
-    array.serve(array.serviceWithRecords());
-
-    for (int expected = 50; expected <= 200; expected += 25) {
-      assertThat(array.listNext().values()).hasSize(expected).containsOnly(DELETED);
-    }
-  }
-
-  @Test
-  void aDeletionCountsForFifteenMinutesAndAnotherFaultForOne() {
-    array.create("a", "deleted", "slow");
-    array.disks.remove("deleted");
+  void aFaultWhoseEndNoScanWouldShowCountsForOneMinute() {
+    array.create("a", "slow");
     array.disks.put("slow", SLOW);
     array.create("listed");
     array.inventory = () -> Map.of("listed", HEALTHY);
@@ -183,21 +158,20 @@ class CreatedVolumesTest {
     array.advance(Duration.ofNanos(1));
     assertThat(listWithoutReachingTheSuspects())
         .containsEntry("slow", "Slow LastKnownHealth HealthUnknown");
-    array.advance(Duration.ofMinutes(14).minusNanos(1));
-    assertThat(listWithoutReachingTheSuspects()).containsEntry("deleted", DELETED);
-    array.advance(Duration.ofNanos(1));
-    assertThat(listWithoutReachingTheSuspects()).containsEntry("deleted", LAST_KNOWN_DELETED);
   }
 
   @Test
   void aSourceThatReturnsOnlyFaultsDoesNotConfirmAnEarlierDeletion() {
-    array.create(100);
+    array.create(150);
     array.disks.clear();
+    array.create("working");
     array.inventory = Map::of;
-    array.serve(array.serviceWithRecords());
-    assertThat(array.list().values()).hasSize(50).containsOnly(DELETED);
+    array.serve(array.serviceWithRecordsAndFaults());
+    array.get("working");
+    array.created.forEach(array::get);
+    assertThat(array.list().values()).hasSize(150).containsOnly(DELETED);
 
-    array.create(100);
+    array.create(150);
     array.advance(Duration.ofMinutes(5));
 
     assertThat(array.list().values()).containsOnly("", LAST_KNOWN_DELETED);
@@ -240,12 +214,12 @@ class CreatedVolumesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"RESOURCE_EXHAUSTED", "UNAUTHENTICATED"})
+  @EnumSource(names = {"RESOURCE_EXHAUSTED", "DEADLINE_EXCEEDED", "UNAUTHENTICATED"})
   void lookupsStopWhenMoreWouldDoHarm(Status.Code code) {
     array.create(100);
     array.inventory = Map::of;
     array.failLookups(code.toStatus(), id -> true);
-    array.serve(array.serviceWithRecords());
+    array.serve(array.serviceWithRecordsAndFaults());
 
     assertThat(array.list()).isEqualTo(Map.of("v0000", "HealthUnknown"));
     assertThat(array.lookups).hasSize(1);
@@ -272,7 +246,7 @@ class CreatedVolumesTest {
       assertThat(list).isNotDone();
       array.advance(Duration.ofNanos(1));
 
-      assertThat(list.get()).hasSize(5).containsEntry("v0009", "Slow");
+      assertThat(list.get()).hasSize(10).containsEntry("v0009", "Slow");
       assertThat(list.get()).containsEntry("v0003", "HealthUnknown");
       assertThat(array.lookups).hasSize(4);
     } finally {
@@ -310,7 +284,7 @@ class CreatedVolumesTest {
 
     var _ = array.driver.controller().controllerListVolumeHealth(request.build());
 
-    assertThat(secrets).containsExactly(Map.of("user", "s3cret"));
+    assertThat(secrets).hasSize(3).containsOnly(Map.of("user", "s3cret"));
   }
 
   @Test

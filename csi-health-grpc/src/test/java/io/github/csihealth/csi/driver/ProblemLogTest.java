@@ -57,6 +57,34 @@ class ProblemLogTest {
               .addTo(emptyController()));
 
   @Test
+  void omittedVolumesNameTheDeclarationOfASourceOfFaults() {
+    try (var array = new ArrayFixture()) {
+      array.create(60);
+      array.inventory = Map::of;
+      array.serve(array.serviceWithRecords());
+      array.list();
+    }
+
+    assertThat(log.lines).singleElement().asString().contains("10 created volumes", "listFaults()");
+  }
+
+  @Test
+  void aBackendThatLooksEmptyIsLoggedOnce() {
+    try (var array = new ArrayFixture()) {
+      array.create(2);
+      array.disks.clear();
+      array.serve(array.serviceWithRecords());
+      array.list();
+      array.advance(Duration.ofMinutes(5));
+      array.list();
+    }
+
+    assertThat(log.lines)
+        .filteredOn(line -> line.contains("Check that the driver uses"))
+        .hasSize(1);
+  }
+
+  @Test
   void aFailedCheckBesideAFaultIsNoRepair() {
     var slow =
         VolumeHealthReport.of(

@@ -103,6 +103,12 @@ public abstract class DriverContext {
       return inventory;
     }
 
+    public Map<String, VolumeHealthReport> alerts() throws IOException {
+      Map<String, VolumeHealthReport> alerts = disks();
+      alerts.values().removeIf(VolumeHealthReport::isHealthy);
+      return alerts;
+    }
+
     public Optional<VolumeHealthReport> disk(String id) throws IOException {
       connect();
       return Optional.ofNullable(disks.get(id));
