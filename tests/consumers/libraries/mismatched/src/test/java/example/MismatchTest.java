@@ -30,6 +30,7 @@ class MismatchTest {
     // call, jars that go first on the class path, what the message names, its cure
     "driver, protobuf-java-3.24.0, protobuf-java-3.24.0.jar, protobuf-java 3.25",
     "service, protobuf-java-3.24.0, protobuf-java-3.24.0.jar, protobuf-java 3.25",
+    "node, protobuf-java-3.24.0, protobuf-java-3.24.0.jar, protobuf-java 3.25",
     "poller, protobuf-java-3.24.0, protobuf-java-3.24.0.jar, protobuf-java 3.25",
     "monitor, guava-30.1.1-android, guava-30.1.1-android.jar, 31.1 or later",
     "watcher, guava-30.1.1-android, guava-30.1.1-android.jar, 31.1 or later",
@@ -80,6 +81,7 @@ class MismatchTest {
         }
         case "server" -> InMemoryApiServer.start().close();
         case "service" -> HealthService.on(Runnable::run).volumes(request -> Optional.empty());
+        case "node" -> HealthService.on(Runnable::run).nodeVolumes(request -> Optional.empty());
         case "poller" -> {
           var unused = HealthPoller.on(null);
         }

@@ -167,6 +167,7 @@ public final class HealthService {
     requireNonNull(timeout, "timeout");
     checkArgument(
         timeout.compareTo(Duration.ZERO) > 0, "the timeout must be positive, not %s", timeout);
+    Libraries.requireProtobuf();
     return onThreads(new SourceThreads(threads), timeout);
   }
 
@@ -228,7 +229,6 @@ public final class HealthService {
    *     it. That fails the RPC with {@code NOT_FOUND}, unless {@link #createdVolumes} has the ID
    */
   public HealthService volumes(HealthSource<Optional<VolumeHealthReport>> source) {
-    Libraries.requireProtobuf();
     return withController(controller.withVolumes(requireNonNull(source, "source")));
   }
 
@@ -262,7 +262,6 @@ public final class HealthService {
    *     ID is left out and logged
    */
   public HealthService list(HealthSource<Map<String, VolumeHealthReport>> source) {
-    Libraries.requireProtobuf();
     return withController(
         controller.withList(requireNonNull(source, "source"), /* onlyFaults= */ false));
   }
@@ -282,7 +281,6 @@ public final class HealthService {
    *     CreateVolume} returned. It must throw if it cannot read all of them
    */
   public HealthService listFaults(HealthSource<Map<String, VolumeHealthReport>> source) {
-    Libraries.requireProtobuf();
     return withController(
         controller.withList(requireNonNull(source, "source"), /* onlyFaults= */ true));
   }
@@ -463,7 +461,6 @@ public final class HealthService {
    * @param source returns the health of the driver's storage backends as seen from this node
    */
   public HealthService storage(HealthSource<StorageHealthReport> source) {
-    Libraries.requireProtobuf();
     var calls = pipelines.forStorage(source);
     return withRpc(
         HealthMethod.unary(
