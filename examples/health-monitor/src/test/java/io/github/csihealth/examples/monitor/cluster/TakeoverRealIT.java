@@ -25,7 +25,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
@@ -60,7 +59,7 @@ class TakeoverRealIT {
   @Test
   void healthInTheStatusIsContinued() throws Exception {
     try (var cluster = new RealCluster()) {
-      deploy(cluster, "resources: [DEPLOY]");
+      deployBaseline(cluster);
       takeOver(cluster, HealthPlace.STATUS);
     }
   }
@@ -68,8 +67,8 @@ class TakeoverRealIT {
   @Test
   void healthInAnnotationsIsContinued() throws Exception {
     try (var cluster = RealCluster.withFeatureGateDisabled()) {
-      deploy(cluster, "resources: [DEPLOY]\ncomponents: [DEPLOY/annotations]");
-      takeOver(cluster, HealthPlace.ANNOTATION, "--annotate-claims");
+      deployBaseline(cluster);
+      takeOver(cluster, HealthPlace.ANNOTATION);
     }
   }
 
@@ -87,16 +86,14 @@ class TakeoverRealIT {
     }
   }
 
-  private static void takeOver(RealCluster cluster, HealthPlace place, String... moreFlags)
-      throws Exception {
+  private static void takeOver(RealCluster cluster, HealthPlace place) throws Exception {
     var released = new Launcher(baseline().resolve("health-monitor.jar"));
-    takeOver(cluster, released, Launcher.TESTED, place, moreFlags);
+    takeOver(cluster, released, Launcher.TESTED, place);
   }
 
-  private static void takeOver(
-      RealCluster cluster, Launcher from, Launcher to, HealthPlace place, String... moreFlags)
+  private static void takeOver(RealCluster cluster, Launcher from, Launcher to, HealthPlace place)
       throws Exception {
-    String[] flags = Stream.concat(ELECTION.stream(), Stream.of(moreFlags)).toArray(String[]::new);
+    String[] flags = ELECTION.toArray(String[]::new);
     try (var old = new ReplicaFixture(cluster);
         var successor = new ReplicaFixture(cluster, old.namespace)) {
       old.bind("orders", UNHEALTHY);
@@ -177,18 +174,12 @@ class TakeoverRealIT {
                 .anyMatch(event -> event.getReason().equals("VolumeHealthRecovered")));
   }
 
-  /**
-   * Applies a kustomization in which DEPLOY stands for the baseline's deploy folder. That replaces
-   * the current roles.
-   */
-  private static void deploy(RealCluster cluster, String kustomization) throws Exception {
+  /** Applies the baseline's deploy folder, whose roles replace the current ones. */
+  private static void deployBaseline(RealCluster cluster) throws Exception {
     cluster.admin.resourceList(cluster.sidecarRbac()).delete();
     Path folder = Files.createTempDirectory(Path.of("target"), "deploy").toRealPath();
-    Files.writeString(
-        folder.resolve("kustomization.yaml"),
-        kustomization.replace(
-            "DEPLOY", folder.relativize(baseline().resolve("deploy")).toString()));
-    new Shell(folder, cluster.server.kubeconfig()).run("kubectl apply -k '" + folder + "'");
+    new Shell(folder, cluster.server.kubeconfig())
+        .run("kubectl apply -k '" + baseline().resolve("deploy") + "'");
   }
 
   private static boolean isFresh(RealCluster cluster, ReplicaFixture monitor, String name) {
