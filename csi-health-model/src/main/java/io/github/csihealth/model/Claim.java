@@ -7,6 +7,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;

@@ -9,6 +9,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

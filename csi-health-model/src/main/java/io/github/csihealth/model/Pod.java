@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

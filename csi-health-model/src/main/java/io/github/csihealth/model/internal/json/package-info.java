@@ -1,5 +1,5 @@
 /**
- * Helpers for Jackson's trees that several modules share. Not API; may change in any release.
+ * Helpers for Jackson that several modules share. Not API; may change in any release.
  *
  * <p>Tests: {@code JsonTreesTest} and {@code ManagedFieldsOptionTest}.
  */

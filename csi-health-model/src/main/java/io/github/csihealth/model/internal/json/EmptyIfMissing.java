@@ -1,4 +1,4 @@
-package io.github.csihealth.model;
+package io.github.csihealth.model.internal.json;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
 import com.fasterxml.jackson.annotation.JsonSetter;
@@ -12,11 +12,11 @@ import java.lang.annotation.Target;
  * Makes a user's Jackson mapper pass an empty string to a record's constructor if the stored field
  * is null or missing. A mapper can be set to omit empty strings, and the constructor rejects null.
  *
- * <p>A type with a {@code @JsonCreator} does not need this, because {@link JsonPart} reads such a
+ * <p>A type with a {@code @JsonCreator} does not need this, because {@code JsonPart} reads such a
  * field as empty. That also works before Jackson 2.15, which ignores this annotation on records.
  */
 @JacksonAnnotationsInside
 @JsonSetter(nulls = Nulls.AS_EMPTY)
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.PARAMETER)
-@interface EmptyIfMissing {}
+public @interface EmptyIfMissing {}
