@@ -14,6 +14,7 @@ import io.github.csihealth.csi.internal.poll.Problems;
 import io.github.csihealth.model.Alpha;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -55,7 +56,10 @@ public final class NodeHealthPoller {
    * @param stagingPath the staging path, or an empty string for none. It is sent only to drivers
    *     with the {@code STAGE_UNSTAGE_VOLUME} capability
    */
-  public record Volume(String id, String publishPath, String stagingPath) {
+  public record Volume(
+      @EmptyIfMissing String id,
+      @EmptyIfMissing String publishPath,
+      @EmptyIfMissing String stagingPath) {
     public Volume {
       requireNonNull(id, "id");
       requireNonNull(publishPath, "publishPath");

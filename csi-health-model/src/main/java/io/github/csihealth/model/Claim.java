@@ -51,12 +51,12 @@ public record Claim(
     @EmptyIfMissing String uid,
     @EmptyIfMissing String resourceVersion,
     @EmptyIfMissing String volumeName,
-    boolean isBound,
+    @EmptyIfMissing boolean isBound,
     VolumeHealthStatus health,
-    List<String> problems,
-    Map<HealthPlace, VolumeHealthStatus> healthByPlace,
-    Map<String, VolumeHealthStatus> nodeHealth,
-    Map<String, String> annotations,
+    @EmptyIfMissing List<String> problems,
+    @EmptyIfMissing Map<HealthPlace, VolumeHealthStatus> healthByPlace,
+    @EmptyIfMissing Map<String, VolumeHealthStatus> nodeHealth,
+    @EmptyIfMissing Map<String, String> annotations,
     @Nullable Instant healthNotBefore,
     @EmptyIfMissing String ownerPodUid) {
 

@@ -38,10 +38,10 @@ import java.util.Set;
  * @param problems the fields that could not be parsed, each with its JSON path
  */
 public record CsiNode(
-    @EmptyIfMissing String name,
-    Set<String> drivers,
-    Map<String, StorageHealthStatus> storageHealth,
-    List<String> problems) {
+    @EmptyIfMissing @RejectsMetadata String name,
+    @EmptyIfMissing Set<String> drivers,
+    @EmptyIfMissing Map<String, StorageHealthStatus> storageHealth,
+    @EmptyIfMissing List<String> problems) {
 
   private static final ObjectsOfKind OBJECTS = new ObjectsOfKind("CSINode");
 

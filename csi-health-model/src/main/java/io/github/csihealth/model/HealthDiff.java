@@ -3,7 +3,9 @@ package io.github.csihealth.model;
 import static io.github.csihealth.model.StorageHealthCondition.textWithTimes;
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.google.common.collect.ImmutableList;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,8 +29,11 @@ import java.util.Optional;
  *     {@linkplain HealthReport#isUnknown unknown report}
  * @param changed the conditions that both have with different messages, each with the later message
  */
+@JsonIgnoreProperties(value = "empty", allowGetters = true) // A mapper writes isEmpty() too.
 public record HealthDiff<C extends HealthCondition<C>>(
-    List<C> added, List<C> removed, List<C> changed) {
+    @EmptyIfMissing List<C> added,
+    @EmptyIfMissing List<C> removed,
+    @EmptyIfMissing List<C> changed) {
 
   public HealthDiff {
     requireNonNull(added, "added");

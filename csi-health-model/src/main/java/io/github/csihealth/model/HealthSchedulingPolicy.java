@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 @Alpha("only proposed by KEP-1432: no version of Kubernetes has it")
 public record HealthSchedulingPolicy(
-    @EmptyIfMissing String driver, List<Rule> rules, List<String> problems) {
+    @EmptyIfMissing @RejectsMetadata String driver,
+    @EmptyIfMissing List<Rule> rules,
+    @EmptyIfMissing List<String> problems) {
 
   /**
    * A rule that matches the conditions of a storage backend by their status.
@@ -41,7 +43,7 @@ public record HealthSchedulingPolicy(
    */
   public record Rule(
       StorageHealthStatusType status,
-      Set<AccessMode> accessModes,
+      @EmptyIfMissing Set<AccessMode> accessModes,
       @Nullable VolumeMode volumeMode) {
 
     public Rule {

@@ -61,14 +61,14 @@ public record PersistentVolume(
 
   /** Creates a PV. A null mode becomes {@code FILESYSTEM}, as in Kubernetes. */
   public PersistentVolume(
-      @EmptyIfMissing String name,
+      @EmptyIfMissing @RejectsMetadata String name,
       @EmptyIfMissing String driver,
       @EmptyIfMissing String volumeHandle,
       @EmptyIfMissing String claimUid,
-      boolean isBound,
-      Set<AccessMode> accessModes,
+      @EmptyIfMissing boolean isBound,
+      @EmptyIfMissing Set<AccessMode> accessModes,
       @Nullable VolumeMode volumeMode,
-      List<String> problems) {
+      @EmptyIfMissing List<String> problems) {
     this.name = requireNonNull(name, "name");
     this.driver = requireNonNull(driver, "driver");
     this.volumeHandle = requireNonNull(volumeHandle, "volumeHandle");

@@ -37,15 +37,15 @@ import java.util.Map;
  */
 public record Pod(
     @EmptyIfMissing String namespace,
-    @EmptyIfMissing String name,
+    @EmptyIfMissing @RejectsMetadata String name,
     @EmptyIfMissing String uid,
-    Map<String, VolumeHealthStatus> volumeHealth,
-    List<String> problems,
+    @EmptyIfMissing Map<String, VolumeHealthStatus> volumeHealth,
+    @EmptyIfMissing List<String> problems,
     @EmptyIfMissing String nodeName,
-    List<Volume> volumes,
-    Map<String, VolumeHealthStatus> annotatedHealth,
-    Map<String, String> labels,
-    boolean isRunning) {
+    @EmptyIfMissing List<Volume> volumes,
+    @EmptyIfMissing Map<String, VolumeHealthStatus> annotatedHealth,
+    @EmptyIfMissing Map<String, String> labels,
+    @EmptyIfMissing boolean isRunning) {
 
   /**
    * A volume in a pod's {@code spec.volumes}.
@@ -58,7 +58,7 @@ public record Pod(
   public record Volume(
       @EmptyIfMissing String name,
       @EmptyIfMissing String claimName,
-      boolean isEphemeral,
+      @EmptyIfMissing boolean isEphemeral,
       @EmptyIfMissing String inlineDriver) {
 
     public Volume {

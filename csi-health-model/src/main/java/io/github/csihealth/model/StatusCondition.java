@@ -1,6 +1,7 @@
 package io.github.csihealth.model;
 
 import com.google.common.base.Strings;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,7 @@ public record StatusCondition(
   public StatusCondition(
       @Nullable String type,
       @Nullable String status,
-      long observedGeneration,
+      @EmptyIfMissing long observedGeneration,
       @Nullable String lastTransitionTime,
       @Nullable String reason,
       @Nullable String message) {

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.common.collect.ImmutableSortedMap;
 import io.github.csihealth.model.PodStorageHealth.Finding;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -32,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * @param observedAt when the health was read
  */
 public record WorkloadHealth(
-    Map<String, PodStorageHealth> pods,
-    Map<String, PodStorageHealth> unusedClaims,
+    @EmptyIfMissing Map<String, PodStorageHealth> pods,
+    @EmptyIfMissing Map<String, PodStorageHealth> unusedClaims,
     Instant observedAt) {
   /** The syntax of the reason of a {@code metav1.Condition}, with its limit of 1,024 characters. */
   private static final Pattern VALID_REASON = Pattern.compile("[A-Za-z]([\\w,:]{0,1022}\\w)?");

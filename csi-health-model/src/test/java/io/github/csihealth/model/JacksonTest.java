@@ -5,6 +5,7 @@ import static io.github.csihealth.model.TestJson.json;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -374,6 +375,24 @@ class JacksonTest {
   void aStatusWithoutConditionsStaysHealthy(String json) throws Exception {
     assertBothRead(json, VolumeHealthStatus.ABSENT);
     assertBothRead(json, StorageHealthStatus.ABSENT);
+  }
+
+  /** Jackson 3 ignores unknown fields, so it could return an empty value, without any fault. */
+  @ParameterizedTest
+  @ValueSource(
+      classes = {
+        Claim.class,
+        Pod.class,
+        PersistentVolume.class,
+        CsiNode.class,
+        HealthSchedulingPolicy.class,
+        WorkloadHealth.class
+      })
+  void aKubernetesObjectIsNotReadAsAnEmptyValue(Class<?> type) {
+    String object = json("{'metadata':{'name':'a'},'spec':{},'status':{}}");
+
+    assertThatThrownBy(() -> JACKSON_3.readValue(object, type))
+        .isInstanceOf(tools.jackson.databind.DatabindException.class);
   }
 
   @ParameterizedTest

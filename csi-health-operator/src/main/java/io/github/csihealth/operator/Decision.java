@@ -2,9 +2,11 @@ package io.github.csihealth.operator;
 
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PodStorageHealth.Finding;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
 import java.time.Duration;
@@ -31,13 +33,14 @@ import java.util.Optional;
  *     became unusable, or null if that is not proven. It is empty if no such fault is reported, and
  *     in decisions about a replacement
  */
+@JsonIgnoreProperties(value = "safe", allowGetters = true) // A mapper writes isSafe() too.
 public record Decision(
     Reason reason,
-    String message,
+    @EmptyIfMissing String message,
     Optional<Duration> checkAgain,
-    String claimUid,
-    String claimVersion,
-    boolean needsAttention,
+    @EmptyIfMissing String claimUid,
+    @EmptyIfMissing String claimVersion,
+    @EmptyIfMissing boolean needsAttention,
     Optional<Finding> finding) {
 
   public Decision {

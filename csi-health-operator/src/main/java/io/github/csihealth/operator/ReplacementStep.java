@@ -2,6 +2,7 @@ package io.github.csihealth.operator;
 
 import static java.util.Objects.requireNonNull;
 
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -25,12 +26,12 @@ import java.util.Optional;
 public record ReplacementStep(
     Kind kind,
     Decision.Reason reason,
-    String message,
+    @EmptyIfMissing String message,
     Optional<Duration> checkAgain,
-    String claimUid,
-    String volumeName,
+    @EmptyIfMissing String claimUid,
+    @EmptyIfMissing String volumeName,
     Optional<Instant> since,
-    boolean needsAttention) {
+    @EmptyIfMissing boolean needsAttention) {
 
   public ReplacementStep {
     requireNonNull(kind, "kind");

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import io.github.csihealth.reconcile.internal.events.HealthEvent;
 import io.github.csihealth.reconcile.internal.events.HealthEventParser;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
@@ -32,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record AnnouncedHealth(
     Subject subject,
-    List<VolumeHealthCondition> conditions,
+    @EmptyIfMissing List<VolumeHealthCondition> conditions,
     @Nullable Instant lastSeen,
-    String resourceVersion) {
+    @EmptyIfMissing String resourceVersion) {
 
   /**
    * Matches {@code spec.volumes{data}} of a pod, and {@code drivers{csi.example.com}} of a Node.
@@ -52,7 +53,12 @@ public record AnnouncedHealth(
    * @param source the component that emitted the Event
    */
   public record Subject(
-      String kind, String namespace, String name, String uid, String volume, String source) {
+      @EmptyIfMissing String kind,
+      @EmptyIfMissing String namespace,
+      @EmptyIfMissing String name,
+      @EmptyIfMissing String uid,
+      @EmptyIfMissing String volume,
+      @EmptyIfMissing String source) {
 
     public Subject {
       requireNonNull(kind, "kind");

@@ -3,6 +3,7 @@ package io.github.csihealth.reconcile;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.primitives.Longs;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -19,7 +20,10 @@ import java.util.Objects;
  * @param headers the HTTP response headers; only Retry-After is used
  * @param body the unmodified response body; empty, not null, if there is none
  */
-public record ApiAnswer(int status, Map<String, List<String>> headers, String body) {
+public record ApiAnswer(
+    @EmptyIfMissing int status,
+    @EmptyIfMissing Map<String, List<String>> headers,
+    @EmptyIfMissing String body) {
   private static final int MAX_RETRY_AFTER_SECONDS = 3600;
 
   public ApiAnswer {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableMap;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import java.util.List;
 import java.util.Map;
 
@@ -29,17 +30,17 @@ import java.util.Map;
  *     backend
  */
 public record ControllerSnapshot(
-    Map<String, VolumeHealthStatus> unhealthyClaims,
-    long monitoredClaims,
-    long pendingWrites,
-    long failingWrites,
-    long pendingEvents,
-    long writesTotal,
-    long droppedWritesTotal,
-    long eventsTotal,
-    long unknownReportsTotal,
-    long conflictsTotal,
-    List<String> missingClaims) {
+    @EmptyIfMissing Map<String, VolumeHealthStatus> unhealthyClaims,
+    @EmptyIfMissing long monitoredClaims,
+    @EmptyIfMissing long pendingWrites,
+    @EmptyIfMissing long failingWrites,
+    @EmptyIfMissing long pendingEvents,
+    @EmptyIfMissing long writesTotal,
+    @EmptyIfMissing long droppedWritesTotal,
+    @EmptyIfMissing long eventsTotal,
+    @EmptyIfMissing long unknownReportsTotal,
+    @EmptyIfMissing long conflictsTotal,
+    @EmptyIfMissing List<String> missingClaims) {
   /** The state of a controller that has observed nothing yet. */
   public static final ControllerSnapshot EMPTY =
       new ControllerSnapshot(Map.of(), 0, 0, 0, 0, 0, 0, 0, 0, 0, List.of());

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNullElseGet;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import io.github.csihealth.runtime.internal.client.ApiCaller;
 import io.github.csihealth.runtime.internal.client.ListWatcher;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
@@ -40,7 +41,8 @@ public final class Informer implements AutoCloseable {
    *
    * @param namespace empty for a cluster-scoped object, such as a PersistentVolume
    */
-  public record ObjectId(String namespace, String name, String uid) {}
+  public record ObjectId(
+      @EmptyIfMissing String namespace, @EmptyIfMissing String name, @EmptyIfMissing String uid) {}
 
   private final ListWatcher watcher;
 

@@ -7,6 +7,7 @@ import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
@@ -28,10 +29,10 @@ import java.util.Map;
  * @param secrets the credentials in the request, by key; often empty
  */
 public record HealthRequest(
-    String volumeId,
-    String volumePublishPath,
-    String stagingTargetPath,
-    Map<String, String> secrets) {
+    @EmptyIfMissing String volumeId,
+    @EmptyIfMissing String volumePublishPath,
+    @EmptyIfMissing String stagingTargetPath,
+    @EmptyIfMissing Map<String, String> secrets) {
 
   public HealthRequest {
     secrets = ImmutableMap.copyOf(secrets);

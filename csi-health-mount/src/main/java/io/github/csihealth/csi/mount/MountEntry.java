@@ -2,6 +2,7 @@ package io.github.csihealth.csi.mount;
 
 import io.github.csihealth.csi.mount.internal.table.Mount;
 import io.github.csihealth.csi.mount.internal.table.MountTable;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,7 +20,11 @@ import java.util.List;
  * @param isReadOnly whether this mount, or the whole file system, is read-only
  */
 public record MountEntry(
-    String point, String fileSystem, String type, String directory, boolean isReadOnly) {
+    @EmptyIfMissing String point,
+    @EmptyIfMissing String fileSystem,
+    @EmptyIfMissing String type,
+    @EmptyIfMissing String directory,
+    @EmptyIfMissing boolean isReadOnly) {
 
   /**
    * Reads the mount table of a process, without accessing any of its mounts. If several mounts

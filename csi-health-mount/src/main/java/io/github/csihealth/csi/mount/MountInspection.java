@@ -1,6 +1,7 @@
 package io.github.csihealth.csi.mount;
 
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import java.util.List;
 
 /**
@@ -14,7 +15,9 @@ import java.util.List;
  * @see MountHealth#inspectAll
  */
 public record MountInspection(
-    VolumeHealthReport report, List<StorageLayer> layers, boolean isStuck) {
+    VolumeHealthReport report,
+    @EmptyIfMissing List<StorageLayer> layers,
+    @EmptyIfMissing boolean isStuck) {
 
   public MountInspection {
     layers = List.copyOf(layers);

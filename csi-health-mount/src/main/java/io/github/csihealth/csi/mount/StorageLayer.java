@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.mount;
 
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import java.util.List;
 
 /**
@@ -12,7 +13,11 @@ import java.util.List;
  * @param fault what is wrong; empty unless this layer itself has failed or lost redundancy
  * @param layers the layers directly below this one
  */
-public record StorageLayer(String name, String type, String fault, List<StorageLayer> layers) {
+public record StorageLayer(
+    @EmptyIfMissing String name,
+    @EmptyIfMissing String type,
+    @EmptyIfMissing String fault,
+    @EmptyIfMissing List<StorageLayer> layers) {
 
   public StorageLayer {
     layers = List.copyOf(layers);

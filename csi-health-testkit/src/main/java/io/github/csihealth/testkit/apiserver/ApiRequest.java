@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.apiserver;
 
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import io.github.csihealth.testkit.internal.apiserver.http.MatcherValidation;
 import io.github.csihealth.testkit.internal.apiserver.http.Request;
 import java.util.function.Predicate;
@@ -24,18 +25,18 @@ import java.util.function.Predicate;
  * @see InMemoryApiServer#requests()
  */
 public record ApiRequest(
-    String method,
-    String path,
-    String query,
-    String verb,
-    String group,
-    String resource,
-    String namespace,
-    String name,
-    String subresource,
-    String contentType,
-    String body,
-    int code) {
+    @EmptyIfMissing String method,
+    @EmptyIfMissing String path,
+    @EmptyIfMissing String query,
+    @EmptyIfMissing String verb,
+    @EmptyIfMissing String group,
+    @EmptyIfMissing String resource,
+    @EmptyIfMissing String namespace,
+    @EmptyIfMissing String name,
+    @EmptyIfMissing String subresource,
+    @EmptyIfMissing String contentType,
+    @EmptyIfMissing String body,
+    @EmptyIfMissing int code) {
 
   /** The wildcard that matches any verb, resource or subresource in {@link #matching}. */
   public static final String ANY = "*";

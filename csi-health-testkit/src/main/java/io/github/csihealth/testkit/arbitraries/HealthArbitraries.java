@@ -17,6 +17,7 @@ import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
@@ -152,7 +153,9 @@ public final class HealthArbitraries {
    *     least in part
    */
   public record VolumeUpdate(
-      VolumeHealthStatus stored, List<VolumeHealthCondition> reported, boolean hasFailedCheck) {
+      VolumeHealthStatus stored,
+      @EmptyIfMissing List<VolumeHealthCondition> reported,
+      @EmptyIfMissing boolean hasFailedCheck) {
 
     public VolumeUpdate {
       reported = List.copyOf(reported);
@@ -177,7 +180,9 @@ public final class HealthArbitraries {
    *     least in part
    */
   public record StorageUpdate(
-      StorageHealthStatus stored, List<StorageHealthCondition> reported, boolean hasFailedCheck) {
+      StorageHealthStatus stored,
+      @EmptyIfMissing List<StorageHealthCondition> reported,
+      @EmptyIfMissing boolean hasFailedCheck) {
 
     public StorageUpdate {
       reported = List.copyOf(reported);

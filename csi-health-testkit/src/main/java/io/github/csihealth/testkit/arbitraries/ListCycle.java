@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.arbitraries;
 
 import com.google.common.collect.ImmutableMap;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import java.util.List;
 import java.util.Map;
 
@@ -13,7 +14,8 @@ import java.util.Map;
  * @param actual the true health of every volume, including the healthy ones, by volume handle. It
  *     is never unknown, and is also what a per-volume call would return
  */
-public record ListCycle(List<Page> pages, Map<String, VolumeHealthReport> actual) {
+public record ListCycle(
+    @EmptyIfMissing List<Page> pages, @EmptyIfMissing Map<String, VolumeHealthReport> actual) {
 
   /** Creates a cycle, as for an example of your own. */
   public ListCycle {
@@ -32,7 +34,8 @@ public record ListCycle(List<Page> pages, Map<String, VolumeHealthReport> actual
    * @param entries the page's entries, by volume handle. Another page may have the same volume
    * @param nextToken the token for the next page; empty on the last page of a complete list
    */
-  public record Page(Map<String, VolumeHealthReport> entries, String nextToken) {
+  public record Page(
+      @EmptyIfMissing Map<String, VolumeHealthReport> entries, @EmptyIfMissing String nextToken) {
     /** Creates a page. */
     public Page {
       entries = ImmutableMap.copyOf(entries);

@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.conformance;
 
 import com.google.common.base.Strings;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import java.time.Duration;
 
 /**
@@ -14,7 +15,11 @@ import java.time.Duration;
  * @param time how long the check took
  */
 public record RuleResult(
-    String rule, String source, Verdict verdict, String detail, Duration time) {
+    @EmptyIfMissing String rule,
+    @EmptyIfMissing String source,
+    Verdict verdict,
+    @EmptyIfMissing String detail,
+    Duration time) {
 
   /** The width of the verdict's column in {@link #toString}, including the gap after it. */
   private static final int VERDICT_WIDTH = "INCONCLUSIVE  ".length();

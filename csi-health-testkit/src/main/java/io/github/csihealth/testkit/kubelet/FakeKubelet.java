@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Alpha;
 import io.github.csihealth.model.Pod;
+import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.internal.Reconnects;
@@ -268,7 +269,7 @@ public final class FakeKubelet {
    *     volumes
    * @param text what happened, and what the driver should do instead
    */
-  public record Problem(String volumeId, String text) {
+  public record Problem(@EmptyIfMissing String volumeId, @EmptyIfMissing String text) {
 
     /** Returns a problem that concerns storage health or all volumes. */
     static Problem general(String text) {

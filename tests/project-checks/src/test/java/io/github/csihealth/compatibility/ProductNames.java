@@ -7,13 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Splitter;
 import io.github.csihealth.ProjectFiles;
-import io.github.csihealth.csi.HealthPoller;
-import io.github.csihealth.csi.mount.MountHealth;
-import io.github.csihealth.model.Claim;
-import io.github.csihealth.operator.HealthWatcher;
-import io.github.csihealth.reconcile.Plan;
-import io.github.csihealth.runtime.HealthMonitor;
-import io.github.csihealth.testkit.ManualClock;
 import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.nio.file.Files;
@@ -38,17 +31,7 @@ final class ProductNames {
 
   static Set<String> collect() throws IOException {
     var product = new ProductNames();
-    for (Class<?> oneOfAModule :
-        List.of(
-            Claim.class,
-            Plan.class,
-            HealthPoller.class,
-            MountHealth.class,
-            HealthMonitor.class,
-            HealthWatcher.class,
-            ManualClock.class)) {
-      PublicApi.types(oneOfAModule).forEach(product::addType);
-    }
+    PublicApi.allTypes().forEach(product::addType);
     product.addHealthMonitor();
     for (String example : List.of("driver-conformance", "remediator", "scaler")) {
       product.addFlags(example);
@@ -62,7 +45,7 @@ final class ProductNames {
   }
 
   private void addType(Class<?> type) {
-    String name = "java " + nameOf(type);
+    String name = "java " + PublicApi.nameOf(type);
     names.add(name);
     PublicApi.members(type, Class::getDeclaredFields)
         .forEach(field -> names.add(name + "#" + field.getName()));
@@ -71,11 +54,6 @@ final class ProductNames {
     Stream.of(type.getDeclaredConstructors())
         .filter(PublicApi::isVisible)
         .forEach(constructor -> names.add(name + "#new" + parameters(constructor)));
-  }
-
-  /** Returns a name such as {@code Plan.Reason}. */
-  private static String nameOf(Class<?> type) {
-    return type.getCanonicalName().substring(type.getPackageName().length() + 1);
   }
 
   private static String parameters(Executable member) {

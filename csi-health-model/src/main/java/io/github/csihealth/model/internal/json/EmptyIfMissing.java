@@ -9,8 +9,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Makes a user's Jackson mapper pass an empty string to a record's constructor if the stored field
- * is null or missing. A mapper can be set to omit empty strings, and the constructor rejects null.
+ * Makes a user's Jackson mapper pass an empty value, zero or false to a record's constructor if the
+ * stored field is null or missing. A mapper can be set to omit such values, and JSON from an
+ * earlier release lacks the newer components. So each string, collection and primitive in a public
+ * record needs this annotation.
  *
  * <p>A type with a {@code @JsonCreator} does not need this, because {@code JsonPart} reads such a
  * field as empty. That also works before Jackson 2.15, which ignores this annotation on records.
