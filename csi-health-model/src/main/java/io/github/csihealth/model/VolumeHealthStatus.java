@@ -203,13 +203,15 @@ public record VolumeHealthStatus(
   }
 
   /**
-   * Returns the JSON of a PVC's {@code status.healthStatus}.
-   *
-   * <p>Do not use it as a merge patch: it omits an empty list of conditions, so a recovery would
-   * clear nothing. Use {@link HealthPatch#ofClaim} instead.
+   * Returns the JSON of a PVC's {@code status.healthStatus}. It has the list of conditions even if
+   * that is empty, so that a JSON merge patch clears the stored ones. {@link HealthPatch#ofClaim}
+   * builds a whole patch, with preconditions.
    */
   public String toJson() {
-    return toTree().toString();
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.putArray("healthConditions");
+    json.setAll(toTree());
+    return json.toString();
   }
 
   /**

@@ -38,6 +38,18 @@ class HealthAnnotationTest {
     return Map.of(HealthAnnotation.HEALTH, health, HealthAnnotation.CLAIM_UID, "u1");
   }
 
+  /** Other text for the same health would make an upgraded monitor write each PVC again. */
+  @Test
+  void theAnnotationKeepsItsText() {
+    assertThat(HealthAnnotation.of(SLOW, "u1"))
+        .isEqualTo(
+            annotationsWith(
+                """
+                {"healthConditions":[{"status":"Degraded","reason":"Slow","message":"m"}],\
+                "lastTransitionTime":"2026-04-03T09:32:36Z"}\
+                """));
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -61,7 +61,8 @@ class HealthJsonTest {
   void timesAreReadInWholeSecondsOfUtc(String time) {
     VolumeHealthStatus health = claimWithHealth("{'lastTransitionTime': '" + time + "'}").health();
     assertThat(health).isEqualTo(new VolumeHealthStatus(List.of(), TIME));
-    assertThat(health.toJson()).isEqualTo("{\"lastTransitionTime\":\"2026-01-01T00:00:00Z\"}");
+    assertThat(health.toJson())
+        .isEqualTo("{\"healthConditions\":[],\"lastTransitionTime\":\"2026-01-01T00:00:00Z\"}");
   }
 
   @Test

@@ -198,6 +198,16 @@ class HealthPatchTest {
         .withMessage("not a CSINode, but a Pod");
   }
 
+  @Test
+  void aRecoveryThatIsSentWithToJsonClearsTheFault() {
+    String withHealth = json("{'status': {'healthStatus': %s}}");
+    var recovery = new HealthPatch("", withHealth.formatted(VolumeHealthStatus.ABSENT.toJson()));
+
+    Claim patched = Claim.parse(applyPatch(withHealth.formatted(SLOW.toJson()), recovery));
+
+    assertThat(patched.health()).isEqualTo(VolumeHealthStatus.ABSENT);
+  }
+
   @Property
   void aPatchedPvcHasTheNewHealthWhateverItHadBefore(
       @ForAll("volumeStatuses") VolumeHealthStatus before,

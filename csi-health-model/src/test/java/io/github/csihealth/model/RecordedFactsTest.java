@@ -99,7 +99,7 @@ class RecordedFactsTest {
     String name = sample.get("json").path("name").asText();
     return switch (sample.get("type").asText()) {
       case "core/v1 VolumeHealthStatus" ->
-          Claim.parse("{\"status\":{\"healthStatus\":" + json + "}}").health().toJson();
+          Claim.parse("{\"status\":{\"healthStatus\":" + json + "}}").health().toTree().toString();
       case "core/v1 PodVolumeHealth" ->
           Pod.parse("{\"status\":{\"volumeHealth\":[" + json + "]}}")
               .volumeHealth()

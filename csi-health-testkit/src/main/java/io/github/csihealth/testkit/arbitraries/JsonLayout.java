@@ -50,10 +50,13 @@ record JsonLayout(boolean isReversed, boolean hasEmptyEntries, boolean isRedunda
   JsonNode apply(String json) {
     JsonNode status = parse(json);
     if (status.findPath("healthConditions") instanceof ArrayNode conditions) {
+      if (conditions.isEmpty()) {
+        // The API server stores no empty list.
+        return ((ObjectNode) status).without("healthConditions");
+      }
       List<JsonNode> modelOrder = Lists.newArrayList(conditions);
       conditions.removeAll().addAll(isReversed ? modelOrder.reversed() : modelOrder);
       if (isRedundant) {
-        // The model omits an empty list, so there is a last condition.
         var mildest = (ObjectNode) modelOrder.getLast();
         addRedundancy(conditions, mildest);
       }
