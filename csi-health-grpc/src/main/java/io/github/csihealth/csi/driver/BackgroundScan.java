@@ -1,7 +1,8 @@
 package io.github.csihealth.csi.driver;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.base.Ticker;
-import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.csihealth.csi.internal.calls.SourceThreads;
@@ -25,12 +26,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Instances are thread-safe.
  */
 final class BackgroundScan {
-  /** The longest pause between two scans is the maximum age divided by this. */
-  private static final int PAUSES_PER_MAX_AGE = 4;
-
-  /** A result must outlast its own scan, one that fails, and the retry of that one. */
-  private static final int SCANS_PER_MAX_AGE = 3;
-
   /** Scans stop if no RPC has needed them for this long, as after the server has stopped. */
   private static final Duration MAX_IDLE_TIME = Duration.ofHours(1);
 
@@ -63,9 +58,8 @@ final class BackgroundScan {
   @GuardedBy("this")
   private List<Scan> scans = List.of();
 
-  /** Whether the last scan has neither failed nor lost many volumes. False before the first. */
   @GuardedBy("this")
-  private boolean wasLastScanGood;
+  private final ScanPauses pauses;
 
   @GuardedBy("this")
   private String lastOutcome = "the first scan has not ended yet";
@@ -95,6 +89,7 @@ final class BackgroundScan {
     this.ticker = pipelines.ticker();
     this.timeout = pipelines.timeout();
     this.maxAge = maxAge;
+    this.pauses = new ScanPauses(maxAge);
     this.windowStartNanos = ticker.read();
   }
 
@@ -135,38 +130,11 @@ final class BackgroundScan {
     waiting.forEach(waiter -> waiter.complete(true));
   }
 
-  /**
-   * Returns the pause after a scan that is not recorded yet. The first scan that fails or loses
-   * many volumes is repeated at once, unless the backend is throttling. So the result before it is
-   * replaced in time.
-   */
   private synchronized Duration choosePause(@Nullable Scan scan, @Nullable Throwable error) {
-    boolean isGood = scan != null && !hasLostManyVolumes(scan);
-    boolean isThrottled =
-        error != null && Causes.statusOf(error).getCode() == Status.Code.RESOURCE_EXHAUSTED;
-    boolean isRetryDue = wasLastScanGood && !isGood && !isThrottled;
-    wasLastScanGood = isGood;
-    if (isRetryDue) {
-      return Duration.ZERO;
+    if (scan != null) {
+      return pauses.afterScan(scan, ageOf(scan));
     }
-    Duration longest = maxAge.dividedBy(PAUSES_PER_MAX_AGE);
-    if (scan == null) {
-      return longest;
-    }
-    Duration spareTime = maxAge.minus(ageOf(scan).multipliedBy(SCANS_PER_MAX_AGE));
-    return spareTime.isNegative() ? Duration.ZERO : Comparators.min(longest, spareTime);
-  }
-
-  /** Returns whether a scan lacks more volumes of the previous one than its lookups can cover. */
-  @GuardedBy("this")
-  private boolean hasLostManyVolumes(Scan scan) {
-    if (scans.isEmpty()) {
-      return false;
-    }
-    Scan previous = scans.getFirst();
-    Stream<String> volumeIds = previous.reports().keySet().stream();
-    return volumeIds.filter(id -> scan.lacks(id) && !previous.lacks(id)).count()
-        > OmittedVolumes.MAX_LOOKUPS;
+    return pauses.afterFailure(Causes.statusOf(requireNonNull(error)).getCode());
   }
 
   /** Records how a scan has ended, and returns the RPCs that have waited for it. */
@@ -190,7 +158,7 @@ final class BackgroundScan {
 
   /** Logs if a result can reach the maximum age before equally slow scans replace it. */
   private void logIfTooSlow(Duration time) {
-    if (time.multipliedBy(SCANS_PER_MAX_AGE).compareTo(maxAge) <= 0) {
+    if (time.multipliedBy(ScanPauses.SCANS_PER_MAX_AGE).compareTo(maxAge) <= 0) {
       log.clear(ProblemLog.NO_VOLUME);
       return;
     }

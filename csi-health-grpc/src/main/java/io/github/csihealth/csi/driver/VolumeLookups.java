@@ -1,5 +1,7 @@
 package io.github.csihealth.csi.driver;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.Context;
 import java.util.Map;
@@ -44,21 +46,30 @@ record VolumeLookups(
     Executor inContext = Context.current().fixedContextExecutor(MoreExecutors.directExecutor());
     return volumes
         .call(request)
-        .exceptionallyCompose(error ->
-            // The first sample may be a shared one, which began before this volume's miss.
-            CompletableFuture.completedFuture(true)
-                .thenComposeAsync(_ -> sampleIfNeeded(request, seesAllVolumes), inContext)
-                .thenComposeAsync(
-                    isFound -> isFound ? sampleIfNeeded(request, seesAllVolumes) : notFound(),
-                    inContext)
-                .thenComposeAsync(
-                    _ -> repeatIfProvable(request, seesAllVolumes, error), inContext));
+        .exceptionallyComposeAsync(
+            error ->
+                findAnotherVolume(request, seesAllVolumes, inContext)
+                    .thenComposeAsync(
+                        _ -> repeatIfProvable(request, seesAllVolumes, error), inContext),
+            inContext);
+  }
+
+  /**
+   * Samples other volumes, if the volume is missing. Equal requests share a sample, and one that
+   * began before the miss proves nothing. A second sample then follows.
+   */
+  private CompletableFuture<Boolean> findAnotherVolume(
+      HealthRequest request, boolean seesAllVolumes, Executor inContext) {
+    return sampleIfNeeded(request, seesAllVolumes)
+        .thenComposeAsync(
+            isFound -> isFound ? sampleIfNeeded(request, seesAllVolumes) : completedFuture(false),
+            inContext);
   }
 
   /** Returns whether a sample was needed, and has found a volume. The future never fails. */
   private CompletableFuture<Boolean> sampleIfNeeded(HealthRequest request, boolean seesAllVolumes) {
     if (!proof.needsSample(request.volumeId())) {
-      return notFound();
+      return completedFuture(false);
     }
     return samples
         .call(HealthRequest.withoutVolume(request.secrets()))
@@ -69,10 +80,6 @@ record VolumeLookups(
           return isFound;
         })
         .exceptionally(_ -> false);
-  }
-
-  private static CompletableFuture<Boolean> notFound() {
-    return CompletableFuture.completedFuture(false);
   }
 
   /**
