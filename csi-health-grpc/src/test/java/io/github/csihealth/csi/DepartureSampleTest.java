@@ -1,6 +1,12 @@
 package io.github.csihealth.csi;
 
+import static io.github.csihealth.csi.CsiMessages.lastLegacyPage;
 import static io.github.csihealth.csi.CsiMessages.lastPage;
+import static io.github.csihealth.csi.CsiMessages.legacyHealthy;
+import static io.github.csihealth.csi.CsiMessages.legacyResponse;
+import static io.github.csihealth.csi.FakeControllerPlugin.LEGACY_CONDITION;
+import static io.github.csihealth.csi.FakeControllerPlugin.LEGACY_GET;
+import static io.github.csihealth.csi.FakeControllerPlugin.LEGACY_LIST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.v1.VolumeHealth;
@@ -67,6 +73,16 @@ class DepartureSampleTest {
 
     poll();
     assertThat(driver.gets).containsAll(VOLUMES);
+  }
+
+  @Test
+  void allGetTheirCallIfTheyLeaveALegacyList() {
+    driver.offer(LEGACY_CONDITION, LEGACY_LIST, LEGACY_GET);
+    driver.scriptPages(lastLegacyPage());
+    driver.scriptGets(VOLUMES, volume -> legacyResponse(legacyHealthy(volume)));
+    poll();
+
+    assertThat(driver.gets).hasSize(40);
   }
 
   @Test

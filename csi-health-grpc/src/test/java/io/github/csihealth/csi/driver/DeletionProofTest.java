@@ -6,12 +6,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
+import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.ControllerGetVolumeRequest;
+import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.VolumeHealth;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -100,6 +114,119 @@ class DeletionProofTest {
     array.inventory = () -> Map.of("v0000", HEALTHY, "v0001", HEALTHY);
 
     assertThat(array.listNext()).containsEntry("v0000", DELETED + " LastKnownHealth HealthUnknown");
+  }
+
+  @Test
+  void aProofEndsWhenALookupFindsTheVolume() {
+    serve(2);
+    array.disks.remove("v0000");
+    assertThat(array.get("v0000")).isEqualTo(DELETED);
+    array.create("v0000");
+    array.get("v0000");
+
+    array.disks.clear();
+
+    assertThat(array.get("v0000")).isEqualTo("UNAVAILABLE");
+  }
+
+  @Test
+  void aProofDoesNotPassToANewVolumeWithTheSameId() {
+    serve(2);
+    array.disks.remove("v0000");
+    assertThat(array.get("v0000")).isEqualTo(DELETED);
+    array.created.remove("v0000");
+    array.listNext();
+
+    array.create("v0000");
+    array.disks.clear();
+
+    assertThat(array.get("v0000")).isEqualTo("UNAVAILABLE");
+  }
+
+  @Test
+  void aVolumeWhoseLookupsBeginToFailBlocksOnlyOneSample() {
+    array.create(90);
+    array.serve(array.serviceWithRecords());
+    array.get("v0089");
+    array.failLookups(Status.INTERNAL, "v0089"::equals);
+    array.disks.remove("v0000");
+
+    assertThat(array.get("v0000")).isEqualTo("UNAVAILABLE");
+    assertThat(array.get("v0000")).isEqualTo(DELETED);
+  }
+
+  @Test
+  void aForeignVolumeThatIsFoundMeanwhileProvesNothing() {
+    array.create(2);
+    array.disks.clear();
+    array.disks.put("foreign", HEALTHY);
+    array.serve(array.serviceWithRecords());
+    array.duringLookup =
+        request -> {
+          if (request.volumeId().equals("v0001")) {
+            array.get("foreign");
+            throw Status.INTERNAL.asRuntimeException();
+          }
+        };
+
+    assertThat(array.get("v0000")).isEqualTo("UNAVAILABLE");
+  }
+
+  @Test
+  void aMissThatJoinsARunningSampleGetsAnother() throws Exception {
+    array.create(3);
+    array.disks.keySet().retainAll(List.of("v0002"));
+    var service = array.serviceWithRecords().addTo(DriverServer.emptyController());
+    array.driver = DriverServer.onCallingThread(() -> service);
+    array.get("v0002");
+    var joiner = new ArrayList<Future<ControllerGetVolumeHealthResponse>>();
+    array.duringLookup =
+        request -> {
+          if (request.volumeId().equals("v0002") && joiner.isEmpty()) {
+            joiner.add(
+                ControllerGrpc.newFutureStub(array.driver.channel)
+                    .controllerGetVolumeHealth(
+                        ControllerGetVolumeHealthRequest.newBuilder()
+                            .setVolumeId("v0001")
+                            .build()));
+          }
+        };
+
+    assertThat(array.get("v0000")).isEqualTo(DELETED);
+    assertThat(joiner.getFirst().get().toString()).contains(DELETED);
+  }
+
+  @Test
+  void allLookupsOfAProofRunInTheContextOfTheRpc() {
+    Context.Key<String> trace = Context.key("trace");
+    var traces = new CopyOnWriteArrayList<String>();
+    array.create(2);
+    array.disks.remove("v0000");
+    var tasks = new LinkedBlockingQueue<Runnable>();
+    array.runner = tasks::add;
+    array.duringLookup = request -> traces.add(trace.get());
+    var interceptor =
+        new ServerInterceptor() {
+          @Override
+          public <Q, R> ServerCall.Listener<Q> interceptCall(
+              ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+            Context traced = Context.current().withValue(trace, "42");
+            return Contexts.interceptCall(traced, call, headers, next);
+          }
+        };
+    var service = array.serviceWithRecords().addTo(DriverServer.emptyController());
+    array.driver =
+        DriverServer.onCallingThread(() -> ServerInterceptors.intercept(service, interceptor));
+
+    var _ =
+        ControllerGrpc.newFutureStub(array.driver.channel)
+            .controllerGetVolumeHealth(
+                ControllerGetVolumeHealthRequest.newBuilder().setVolumeId("v0000").build());
+    while (!tasks.isEmpty()) {
+      tasks.remove().run();
+    }
+
+    assertThat(traces).containsExactly("42", "42", "42");
   }
 
   @Test
