@@ -156,7 +156,8 @@ class OmittedVolumesTest {
 
       var _ = stub.controllerListVolumeHealth(request);
       loop.runFor(Duration.ofSeconds(15));
-      var _ = stub.controllerListVolumeHealth(request);
+      // With other secrets, the two lists cannot share a lookup.
+      var _ = stub.controllerListVolumeHealth(request.toBuilder().putSecrets("k", "new").build());
       loop.runFor(Duration.ofHours(1));
 
       assertThat(array.lookups).hasSize(2 * 4 + 50);
