@@ -10,6 +10,7 @@ import io.github.csihealth.csi.internal.mapping.EntryFields;
 import io.github.csihealth.csi.internal.mapping.LegacyCondition;
 import io.github.csihealth.csi.internal.mapping.Markers;
 import io.github.csihealth.csi.internal.mapping.PartialReports;
+import io.github.csihealth.csi.internal.mapping.VolumeEntries;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
 import io.github.csihealth.csi.v1.StorageHealthErrorType;
@@ -18,7 +19,6 @@ import io.github.csihealth.csi.v1.VolumeCapability.AccessMode.Mode;
 import io.github.csihealth.csi.v1.VolumeCapability.BlockVolume;
 import io.github.csihealth.csi.v1.VolumeCapability.MountVolume;
 import io.github.csihealth.csi.v1.VolumeHealth;
-import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.Alpha;
 import io.github.csihealth.model.HealthReport;
@@ -28,7 +28,6 @@ import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.model.VolumeMode;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -84,34 +83,7 @@ public final class HealthMapping {
    * still exists.
    */
   public static VolumeHealthReport toReport(VolumeHealth health) {
-    if (health.getHealthStatusesCount() == 0) {
-      return health.getVolumeId().isEmpty()
-          ? VolumeHealthReport.UNKNOWN
-          : VolumeHealthReport.HEALTHY;
-    }
-    List<VolumeHealthEntry> entries = health.getHealthStatusesList();
-    boolean hasFault = entries.stream().anyMatch(HealthMapping::isFault);
-    boolean isPartlyUnknown = hasFault && entries.contains(CHECK_FAILED);
-    var conditions =
-        entries.stream()
-            .filter(entry -> !(isPartlyUnknown && Markers.isMarker(entry)))
-            .map(entry -> toVolumeHealthCondition(entry, hasFault))
-            .toList();
-    return intern(
-        isPartlyUnknown ? PartialReports.ofVolume(conditions) : VolumeHealthReport.of(conditions));
-  }
-
-  private static boolean isFault(VolumeHealthEntry entry) {
-    return EntryFields.statusOf(entry) != VolumeHealthStatusType.UNKNOWN;
-  }
-
-  private static VolumeHealthCondition toVolumeHealthCondition(
-      VolumeHealthEntry entry, boolean isBesideFault) {
-    return new VolumeHealthCondition(
-        EntryFields.statusOf(entry),
-        entry.getReason(),
-        entry.getMessage(),
-        statusText(entry.getStatusValue(), isBesideFault));
+    return intern(VolumeEntries.toReport(health));
   }
 
   /** Returns an equal report from {@link #RECENT}, or else caches this report and returns it. */
@@ -166,16 +138,7 @@ public final class HealthMapping {
         accessMode(affected),
         volumeMode(affected),
         /* lastTransitionTime= */ null,
-        statusText(backend.getStatusValue(), isBesideFault));
-  }
-
-  /**
-   * Returns the {@code statusText} that a condition keeps if its status is unrecognized. It is
-   * empty for 0, which has no meaning in CSI, and so reads as a failed check. Beside a fault, CSI
-   * wants such an entry ignored, so there it keeps its number like any unrecognized status.
-   */
-  private static String statusText(int number, boolean isBesideFault) {
-    return number == 0 && !isBesideFault ? "" : Integer.toString(number);
+        EntryFields.statusText(backend.getStatusValue(), isBesideFault));
   }
 
   private static @Nullable AccessMode accessMode(@Nullable VolumeCapability affected) {

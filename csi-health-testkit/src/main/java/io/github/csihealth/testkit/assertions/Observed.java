@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.assertions;
 
 import io.github.csihealth.csi.HealthMapping;
+import io.github.csihealth.csi.internal.mapping.VolumeEntries;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.model.HealthCondition;
@@ -57,10 +58,10 @@ record Observed<C extends HealthCondition<C>>(
     var conditions = new ArrayList<VolumeHealthCondition>();
     for (var entry : health.getHealthStatusesList()) {
       var single = VolumeHealth.newBuilder().addHealthStatuses(entry).build();
-      allConditions(HealthMapping.toReport(single))
+      allConditions(VolumeEntries.toReport(single))
           .forEach(c -> conditions.add(c.with(entry.getReason(), entry.getMessage())));
     }
-    var report = HealthMapping.toReport(health);
+    var report = VolumeEntries.toReport(health);
     List<String> problems =
         health.getVolumeId().isEmpty()
             ? List.of("volume_health or its volume_id is absent")

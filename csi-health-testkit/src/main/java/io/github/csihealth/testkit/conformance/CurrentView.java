@@ -3,6 +3,7 @@ package io.github.csihealth.testkit.conformance;
 import static java.util.Comparator.naturalOrder;
 
 import io.github.csihealth.csi.HealthMapping;
+import io.github.csihealth.csi.internal.mapping.VolumeEntries;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
@@ -105,7 +106,7 @@ record CurrentView(HealthCall call) implements HealthView {
   }
 
   private Sighting ofVolume(VolumeHealth health) {
-    VolumeHealthReport report = HealthMapping.toReport(health);
+    VolumeHealthReport report = VolumeEntries.toReport(health);
     Optional<VolumeHealthStatusType> severity =
         mostSevere(report.conditions().stream().map(VolumeHealthCondition::status));
     return interpret(Report.of(health), Optional.of(report), severity);

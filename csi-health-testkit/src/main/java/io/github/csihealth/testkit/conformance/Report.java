@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.conformance;
 
 import io.github.csihealth.csi.HealthMapping;
+import io.github.csihealth.csi.internal.mapping.VolumeEntries;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.VolumeCapability;
 import io.github.csihealth.csi.v1.VolumeHealth;
@@ -99,7 +100,7 @@ record Report(List<Entry> entries, List<String> problems) {
     }
     VolumeHealth unmarked =
         health.toBuilder().clearHealthStatuses().addAllHealthStatuses(conditions).build();
-    return HealthMapping.toReport(unmarked).problems();
+    return VolumeEntries.toReport(unmarked).problems();
   }
 
   private static List<String> problemsOf(NodeGetStorageHealthResponse response) {

@@ -5,7 +5,7 @@ import static io.github.csihealth.testkit.conformance.RuleEndedException.warning
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.common.base.Stopwatch;
-import io.github.csihealth.csi.HealthMapping;
+import io.github.csihealth.csi.internal.mapping.VolumeEntries;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.grpc.Status;
 import java.time.Duration;
@@ -169,7 +169,7 @@ final class VolumeRules {
   private static void requireNoFalseFault(RpcResult<Optional<VolumeHealth>> result, String request)
       throws RuleEndedException {
     Optional<VolumeHealth> health = result.responseWithoutSecret();
-    if (health.isPresent() && !HealthMapping.toReport(health.get()).conditions().isEmpty()) {
+    if (health.isPresent() && !VolumeEntries.toReport(health.get()).conditions().isEmpty()) {
       throw failed(
           "for a request %s, it reports %s for a healthy volume. Check only the paths that the request has: the kubelet sends no publish path for a raw block volume"
               .formatted(request, Report.of(health.get())));

@@ -36,6 +36,15 @@ public final class EntryFields {
     };
   }
 
+  /**
+   * Returns the {@code statusText} that a condition keeps if its status is unrecognized. It is
+   * empty for 0, which has no meaning in CSI, and so reads as a failed check. Beside a fault, CSI
+   * wants such an entry ignored, so there it keeps its number like any unrecognized status.
+   */
+  public static String statusText(int number, boolean isBesideFault) {
+    return number == 0 && !isBesideFault ? "" : Integer.toString(number);
+  }
+
   /** Returns whether a text fits into a CSI string without truncation. */
   public static boolean fits(String text) {
     return text.getBytes(UTF_8).length <= MAX_STRING_BYTES;
