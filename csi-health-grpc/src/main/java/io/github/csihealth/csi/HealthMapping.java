@@ -10,6 +10,7 @@ import io.github.csihealth.csi.internal.mapping.EntryFields;
 import io.github.csihealth.csi.internal.mapping.LegacyCondition;
 import io.github.csihealth.csi.internal.mapping.Markers;
 import io.github.csihealth.csi.internal.mapping.PartialReports;
+import io.github.csihealth.csi.internal.mapping.RepeatedEntries;
 import io.github.csihealth.csi.internal.mapping.VolumeEntries;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
@@ -78,12 +79,15 @@ public final class HealthMapping {
    *
    * <p>The report is unknown for the empty message that protobuf returns if a response has no
    * {@code volume_health}. It is partly unknown if the message has the entry that {@link
-   * #toMessage(String, VolumeHealthReport)} adds for a failed check. The conditions of such a
-   * report might be earlier findings that the driver repeats, so they do not confirm that a fault
-   * still exists.
+   * #toMessage(String, VolumeHealthReport)} adds for a failed check.
+   *
+   * <p>While a check fails, {@link io.github.csihealth.csi.driver.HealthService} repeats a volume's
+   * earlier conditions, followed by an entry with the reason {@code LastKnownHealth}. The report
+   * leaves those conditions out, because nothing confirms that they still exist. If no check has
+   * found another fault, the report is unknown, so a controller keeps the stored health.
    */
   public static VolumeHealthReport toReport(VolumeHealth health) {
-    return intern(VolumeEntries.toReport(health));
+    return intern(VolumeEntries.toReport(RepeatedEntries.skip(health)));
   }
 
   /** Returns an equal report from {@link #RECENT}, or else caches this report and returns it. */

@@ -6,6 +6,7 @@ import static io.github.csihealth.csi.CsiMessages.health;
 import static io.github.csihealth.csi.v1.StorageHealthErrorType.STORAGE_DEGRADED_VALUE;
 import static io.github.csihealth.csi.v1.StorageHealthErrorType.STORAGE_UNREACHABLE_VALUE;
 import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED_VALUE;
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.INACCESSIBLE_VALUE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.internal.mapping.LegacyCondition;
@@ -221,6 +222,33 @@ class HealthMappingTest {
   }
 
   @Test
+  void aFaultThatTheDriverOnlyRepeatsIsUnknownHealth() {
+    var message =
+        health(
+            "vol-1",
+            entry(INACCESSIBLE_VALUE, "Offline", ""),
+            entry(NO_STATUS, "LastKnownHealth", ""),
+            entry(NO_STATUS, "HealthUnknown", ""));
+
+    assertThat(HealthMapping.toReport(message)).isEqualTo(VolumeHealthReport.UNKNOWN);
+  }
+
+  @Test
+  void aFaultThatFollowsTheRepeatedOnesIsANewFinding() {
+    var message =
+        health(
+            "vol-1",
+            entry(INACCESSIBLE_VALUE, "Offline", ""),
+            entry(NO_STATUS, "LastKnownHealth", ""),
+            entry(DEGRADED_VALUE, "Slow", ""),
+            entry(NO_STATUS, "HealthUnknown", ""));
+
+    VolumeHealthReport report = HealthMapping.toReport(message);
+    assertThat(report.conditions()).singleElement().hasToString("Degraded/Slow");
+    assertThat(report.isUnknown()).isTrue();
+  }
+
+  @Test
   void markersAreNotCountedAmongTheUnrecognizedStatuses() {
     var message =
         health(
@@ -228,6 +256,7 @@ class HealthMappingTest {
             entry(DEGRADED_VALUE, "Slow", ""),
             // The marker that ends the repeated conditions.
             entry(NO_STATUS, "LastKnownHealth", ""),
+            entry(DEGRADED_VALUE, "Full", ""),
             entry(FIRST_UNDEFINED_STATUS, "New", ""),
             // The marker of a failed check, which is a problem of its own.
             entry(NO_STATUS, "HealthUnknown", ""));

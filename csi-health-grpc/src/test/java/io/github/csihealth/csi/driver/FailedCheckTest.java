@@ -135,6 +135,24 @@ class FailedCheckTest {
   }
 
   @Test
+  void theMappingOfAListHasOnlyTheFaultsThatACheckHasFound() {
+    var health =
+        HealthService.on(MoreExecutors.directExecutor())
+            .volumes(request -> Optional.of(volume))
+            .list(request -> Map.of("v1", volume));
+    try (var plugin = new DriverServer(health.addTo(emptyController()))) {
+      var request = ControllerListVolumeHealthRequest.getDefaultInstance();
+      var foundAgain = VolumeHealthReport.combine(List.of(LOST, VolumeHealthReport.UNKNOWN));
+      for (VolumeHealthReport report : List.of(LOST, VolumeHealthReport.UNKNOWN, foundAgain)) {
+        volume = report;
+        VolumeHealth entry = plugin.controller().controllerListVolumeHealth(request).getEntries(0);
+        assertThat(reasons(entry)).contains("Lost");
+        assertThat(HealthMapping.toReport(entry)).isEqualTo(report);
+      }
+    }
+  }
+
+  @Test
   void earlierStorageFindingsAreRepeatedWhileACheckFails() {
     var down = new StorageHealthCondition(StorageHealthStatusType.STORAGE_UNREACHABLE, "Down", "");
     var slow = new StorageHealthCondition(StorageHealthStatusType.STORAGE_DEGRADED, "Slow", "");

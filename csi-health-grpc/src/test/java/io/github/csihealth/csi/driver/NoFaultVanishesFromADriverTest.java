@@ -8,6 +8,7 @@ import csi.v1.Csi;
 import io.github.csihealth.csi.Faults;
 import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.internal.mapping.PartialReports;
+import io.github.csihealth.csi.internal.mapping.VolumeEntries;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGetVolumeRequest;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
@@ -232,7 +233,7 @@ class NoFaultVanishesFromADriverTest {
   }
 
   private static List<VolumeHealthCondition> conditions(VolumeHealth health) {
-    return HealthMapping.toReport(health).conditions();
+    return VolumeEntries.toReport(health).conditions();
   }
 
   private VolumeHealth call(VolumeRpc rpc) {

@@ -254,6 +254,18 @@ class HealthAssertionsTest {
   }
 
   @Test
+  void aFaultThatAResponseOnlyRepeatsCountsAsItWasSent() {
+    VolumeHealth repeated =
+        FakeDriver.health(
+            "v",
+            FakeDriver.entry(DEGRADED_VALUE, "Slow", ""),
+            FakeDriver.entry(/* status= */ 0, "LastKnownHealth", ""),
+            FakeDriver.entry(/* status= */ 0, "HealthUnknown", ""));
+
+    assertThat(repeated).isUnhealthy().hasCondition(DEGRADED, "Slow");
+  }
+
+  @Test
   void aPageIsHealthyOnlyIfItIsTheLastAndEachEntryIs() {
     var page = ControllerListVolumeHealthResponse.newBuilder().addEntries(HEALTHY).build();
     assertThat(page).isHealthy().healthOf("v").isHealthy();

@@ -8,8 +8,11 @@ import static io.github.csihealth.testkit.conformance.Rules.REPORTS_AN_EARLIER_F
 import static io.github.csihealth.testkit.conformance.Rules.SURVIVES_AN_OUTAGE;
 import static io.github.csihealth.testkit.conformance.Verdict.PASS;
 import static io.github.csihealth.testkit.conformance.Verdicts.assertVerdict;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.testkit.conformance.BackendFixture.Source;
+import io.github.csihealth.testkit.driver.FakeDriver;
 import io.github.csihealth.testkit.support.DynamicTestTimeout;
 import io.grpc.Status;
 import java.time.Duration;
@@ -63,6 +66,20 @@ class HonestDriversTest {
           (backend, id) ->
               backend.isDisconnected() ? hasFaultById.get(id) : backend.readInto(hasFaultById, id);
       assertVerdict(fixture.check(rpc, rule, lastKnown), PASS);
+    }
+  }
+
+  @Test
+  void aFaultThatADriverMarksAsRepeatedIsStillShown() throws Exception {
+    try (var driver = FakeDriver.start()) {
+      driver.setHealth(
+          "a",
+          FakeDriver.entry(VolumeHealthErrorType.DATA_LOSS, "Lost", ""),
+          FakeDriver.entry(/* status= */ 0, "LastKnownHealth", ""),
+          FakeDriver.entry(/* status= */ 0, "HealthUnknown", ""));
+      var trial = new Trial(DriverConformance.of(driver.channel()), new RunState());
+
+      assertThat(GET.pollVolume(trial, "a").state()).isEqualTo(Sighting.State.FAULTY);
     }
   }
 

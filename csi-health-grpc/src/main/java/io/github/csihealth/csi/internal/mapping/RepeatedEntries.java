@@ -6,8 +6,9 @@ import io.github.csihealth.csi.v1.VolumeHealth;
  * Tells apart the conditions that a response only repeats from those that a check has just found.
  * The repeated ones come first, and end with an entry of status 0, which CSI lets a caller ignore.
  *
- * <p>Our poller skips them, because it keeps stored conditions anyway while a check fails. If it
- * took them for new findings, a volume could be replaced for a fault that nobody can still confirm.
+ * <p>{@code HealthMapping} skips them, because a controller keeps stored conditions anyway while a
+ * check fails. If it took them for new findings, a volume could be replaced for a fault that nobody
+ * can still confirm.
  */
 public final class RepeatedEntries {
 

@@ -7,7 +7,6 @@ import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.internal.causes.Causes;
-import io.github.csihealth.csi.internal.mapping.RepeatedEntries;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.Deadline;
@@ -254,9 +253,8 @@ public final class GetCalls<V> {
   private void handleSuccess(Call<V> call, VolumeHealth health) {
     call.group.recordResponse(); // Restores the group's budget.
     order.recordSuccess(call.volume);
-    VolumeHealth withoutRepeats = RepeatedEntries.skip(health);
     // The driver's text may quote the secrets that the call sent.
-    VolumeHealth redacted = new RedactedHealth(call.secrets).redact(withoutRepeats);
+    VolumeHealth redacted = new RedactedHealth(call.secrets).redact(health);
     VolumeHealthReport report = HealthMapping.toReport(redacted);
     results.recordReport(call.volume, report);
     onReport.accept(call.volume, report);

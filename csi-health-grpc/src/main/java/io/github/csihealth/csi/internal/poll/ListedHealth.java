@@ -4,7 +4,6 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.internal.mapping.EntryFields;
-import io.github.csihealth.csi.internal.mapping.RepeatedEntries;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.model.VolumeHealthCondition;
@@ -74,22 +73,18 @@ final class ListedHealth {
     Volume volume = placeAtNextPosition(health.getVolumeId());
     mayHaveChanged |= volume.lastListNumber == NEVER_LISTED;
     if (isInCurrentList(volume)) {
-      setReport(volume, volume.report.plus(toReport(health)));
+      setReport(volume, volume.report.plus(HealthMapping.toReport(health)));
       return;
     }
     volume.lastListNumber = listNumber;
     volumeCount++;
     if (!isCertainlySame(volume.report, health)) {
-      setReport(volume, toReport(health));
+      setReport(volume, HealthMapping.toReport(health));
     }
   }
 
   private boolean isInCurrentList(Volume volume) {
     return volume.lastListNumber == listNumber;
-  }
-
-  private static VolumeHealthReport toReport(VolumeHealth health) {
-    return HealthMapping.toReport(RepeatedEntries.skip(health));
   }
 
   private void setReport(Volume volume, VolumeHealthReport report) {
