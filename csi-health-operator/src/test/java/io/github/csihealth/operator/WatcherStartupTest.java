@@ -37,7 +37,6 @@ class WatcherStartupTest {
         .hasMessage("403 cannot %s [GET /apis/storage.k8s.io/v1/%s]", verb, path);
   }
 
-  /** fabric8's mock server responds like this to a watch that is not a WebSocket. */
   @Test
   void aRejectedWatchWithoutAMessagePointsToTheInMemoryApiServer() {
     KubernetesApi real = Clients.plain(server.url());
@@ -47,5 +46,27 @@ class WatcherStartupTest {
     assertThatThrownBy(fixture.builder(mock)::start)
         .hasMessageContainingAll("400", "mock server", "InMemoryApiServer")
         .hasMessageEndingWith("instead [GET /api/v1/persistentvolumes?watch=true]");
+  }
+
+  /** The body is that of fabric8's mock server 7.8, for a watch that is not a WebSocket. */
+  @Test
+  void aWatchThatMustBeAWebSocketPointsToTheInMemoryApiServer() {
+    assertThatThrownBy(rejectingWatches(400, "\"Connection\" header must be \"Upgrade\".")::start)
+        .hasMessageContainingAll("400", "WebSocket", "mock server", "InMemoryApiServer")
+        .hasMessageEndingWith("instead [GET /api/v1/persistentvolumes?watch=true]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"400, Request header too large", "403, The header \"Upgrade\" is not allowed"})
+  void anyOtherRejectionOfAWatchKeepsItsText(int status, String body) {
+    assertThatThrownBy(rejectingWatches(status, body)::start)
+        .hasMessage("%s %s [GET /api/v1/persistentvolumes?watch=true]", status, body);
+  }
+
+  private HealthWatcher.Builder rejectingWatches(int status, String body) {
+    KubernetesApi real = Clients.plain(server.url());
+    return fixture.builder(
+        new StreamInterceptor(
+            real, path -> isWatch(path) ? response(status, body) : real.stream(path)));
   }
 }

@@ -16,13 +16,10 @@ public record ApiCaller(KubernetesApi client) {
 
   private static final int MAX_ERROR_BYTES = 64 * 1024;
 
-  /**
-   * The message for a watch that is rejected with a 400 without a message, which a real API server
-   * never sends. It follows the status code in the exception's text.
-   */
+  /** The message for {@link #demandsWebSocket}. It follows the status code in the exception. */
   private static final String WATCH_NEEDS_WEBSOCKET =
-      "without a reason. fabric8's mock server responds like this, because it serves watches only"
-          + " over WebSocket. In tests, use InMemoryApiServer from csi-health-testkit instead";
+      "for a watch over HTTP. fabric8's mock server responds like this, because it serves watches"
+          + " only over WebSocket. In tests, use InMemoryApiServer from csi-health-testkit instead";
 
   /** Returns a caller whose requests the supervisor watches. */
   public static ApiCaller supervised(KubernetesApi api, Supervisor supervisor) {
@@ -95,7 +92,7 @@ public record ApiCaller(KubernetesApi client) {
       try (var body = new IdleLimitedStream(response, idleLimit)) {
         String text = new String(body.readNBytes(MAX_ERROR_BYTES), UTF_8);
         var rejection = new ApiAnswer(response.status(), response.headers(), text);
-        if (isBadRequestWithoutMessage(rejection) && path.contains("watch=true")) {
+        if (path.contains("watch=true") && demandsWebSocket(rejection)) {
           throw ApiException.of(new ApiAnswer(400, response.headers(), WATCH_NEEDS_WEBSOCKET));
         }
         throw ApiException.of(rejection);
@@ -110,7 +107,15 @@ public record ApiCaller(KubernetesApi client) {
     return status / 100 == 2;
   }
 
-  private static boolean isBadRequestWithoutMessage(ApiAnswer response) {
-    return response.status() == 400 && !ErrorResponse.parse(response).hasMessage();
+  /**
+   * Whether a watch was rejected because it is no WebSocket: with a 400 that has no message, or
+   * asks for an upgrade of the connection. A real API server sends neither.
+   */
+  private static boolean demandsWebSocket(ApiAnswer response) {
+    if (response.status() != 400) {
+      return false;
+    }
+    ErrorResponse error = ErrorResponse.parse(response);
+    return !error.hasMessage() || error.message().contains("\"Upgrade\"");
   }
 }
