@@ -18,8 +18,6 @@ import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.grpc.ServerInterceptors;
-import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import java.time.Duration;
 import java.util.Collection;
@@ -515,7 +513,7 @@ public final class HealthService {
     }
     controller.checkOptionsHaveSources();
     checkArgument(
-        driver.getMethods().stream().noneMatch(HealthService::isIntercepted),
+        driver.getMethods().stream().noneMatch(Interceptors::areAppliedTo),
         "the interceptors of %s would not run for its health RPCs, because they were applied before addTo(). Apply them to its result, or to the server",
         service);
     if (isNode) {
@@ -544,13 +542,5 @@ public final class HealthService {
         .formatted(
             isController ? NodeGrpc.SERVICE_NAME : ControllerGrpc.SERVICE_NAME,
             isController ? "volumes()" : "nodeVolumes() or storage()");
-  }
-
-  /**
-   * Whether an interceptor was applied to the method. gRPC has no API for that, so this tests the
-   * class of the method's handler.
-   */
-  private static boolean isIntercepted(ServerMethodDefinition<?, ?> method) {
-    return method.getServerCallHandler().getClass().getDeclaringClass() == ServerInterceptors.class;
   }
 }

@@ -99,6 +99,18 @@ class InterceptorsTest {
   }
 
   @Test
+  void anInterceptorBehindAConversionOfMessagesIsRejected() {
+    var intercepted = ServerInterceptors.intercept(controller, SETS_REQUEST_ID);
+    var converted = ServerInterceptors.useInputStreamMessages(intercepted);
+
+    assertThat(List.of(converted, ServerInterceptors.useInputStreamMessages(converted)))
+        .allSatisfy(service ->
+            assertThatIllegalArgumentException()
+                .isThrownBy(() -> health.addTo(service))
+                .withMessageStartingWith("the interceptors of csi.v1.Controller would not run"));
+  }
+
+  @Test
   void aServiceThatIsWrappedWithoutAnInterceptorIsAccepted() {
     assertThat(
             List.of(
