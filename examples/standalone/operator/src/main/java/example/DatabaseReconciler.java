@@ -1,9 +1,11 @@
 package example;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.readiness.Readiness;
 import io.github.csihealth.operator.Decision;
 import io.github.csihealth.operator.HealthWatcher;
 import io.github.csihealth.operator.ReplacementStep;
@@ -135,11 +137,15 @@ public class DatabaseReconciler implements Reconciler<Database> {
       if (service == null || !ownPod.equals(service.getSpec().getSelector())) {
         return Optional.empty(); // The Service moves only once.
       }
-      if (!health.hasHealthyStandby(database)) {
+      if (!isReady(database.getMetadata().getNamespace(), standby)) {
+        warn(database, "FailoverBlocked", "The pod of " + standby + " is not Ready");
+        return Optional.empty();
+      }
+      if (!health.isStandbyStorageUsable(database)) {
         warn(
             database,
             "FailoverBlocked",
-            "The storage of " + standby + " is not known to be healthy");
+            "The storage of " + standby + " has failed, or its health is not known");
         return Optional.empty();
       }
       if (decision.isSafe()) {
@@ -155,6 +161,12 @@ public class DatabaseReconciler implements Reconciler<Database> {
       warn(database, "FailoverBlocked", messageOf(e));
     }
     return Optional.of(decision.checkAgain().orElse(resync));
+  }
+
+  /** Whether a pod can serve clients. A Terminating pod cannot, although it may still be Ready. */
+  private boolean isReady(String namespace, String podName) {
+    Pod pod = client.pods().inNamespace(namespace).withName(podName).get();
+    return pod != null && !pod.isMarkedForDeletion() && Readiness.isPodReady(pod);
   }
 
   /** Takes the next step of a replacement, creates what is missing, and returns the next delay. */

@@ -12,6 +12,7 @@ import io.github.csihealth.runtime.Fabric8;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.inbound.SimpleInboundEventSource;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -51,11 +52,15 @@ class StorageHealth {
     return watcher.mayActOnPod(metadata.getNamespace(), metadata.getName(), minAge(database));
   }
 
-  /** Whether the standby's storage is known to be healthy. No report is not enough. */
-  boolean hasHealthyStandby(Database database) {
-    var pods = watcher.ofPods(database.getMetadata().getNamespace(), Manifests.LABEL).pods();
-    var standby = pods.get(database.getSpec().standby());
-    return standby != null && standby.isReportedHealthy();
+  /** Whether the standby's storage is known to be healthy, or only degraded. */
+  boolean isStandbyStorageUsable(Database database) {
+    // The age of a fault does not matter here, so this asks for one that no fault reaches.
+    Decision decision =
+        watcher.mayActOnPod(
+            database.getMetadata().getNamespace(),
+            database.getSpec().standby(),
+            ChronoUnit.FOREVER.getDuration());
+    return decision.reason() == Decision.Reason.NOT_FAILED;
   }
 
   /** Takes the next step to replace the volume if it has failed. The old volume is retained. */

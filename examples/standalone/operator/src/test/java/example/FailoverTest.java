@@ -1,6 +1,7 @@
 package example;
 
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_UNREACHABLE;
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.testkit.assertions.HealthAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -45,6 +46,7 @@ class FailoverTest {
     server.boundClaim("shop", "data-spare", "disk", "vol-2");
     server.runPod("shop", "spare", "node-2", "data-spare");
     server.labelPod("shop", "spare", Map.of(Manifests.LABEL, "spare"));
+    setStandbyReady(server, "True");
     monitor = cluster.bindNewClaims().readyNewPods().monitor();
     client =
         new KubernetesClientBuilder()
@@ -62,6 +64,14 @@ class FailoverTest {
     database.getMetadata().setGeneration(1L);
     database.setSpec(new Database.Spec("db", /* replaceAfterSeconds= */ null, "spare"));
     assertThat(servedAfterMinutes(1)).isEqualTo("db");
+  }
+
+  private static void setStandbyReady(InMemoryApiServer server, String status) {
+    String patch =
+        """
+        {"status": {"conditions": [{"type": "Ready", "status": "%s"}]}}
+        """;
+    server.patchStatus("pods", "shop", "spare", patch.formatted(status));
   }
 
   /** Reconciles every 20 seconds, and returns the database that the Service then selects. */
@@ -121,6 +131,68 @@ class FailoverTest {
   void aStandbyOfUnknownHealthIsNotChosen(InMemoryApiServer server) throws Exception {
     monitor.failCalls("shop", "data-spare").report("shop", "data-db", INACCESSIBLE, "DiskFailure");
     assertThat(servedAfterMinutes(7)).isEqualTo("db");
+    assertThat(server).hasEvent("shop", "db", "FailoverBlocked");
+  }
+
+  @Test
+  void aStandbyWhoseStorageHasJustFailedIsNotChosen(InMemoryApiServer server) throws Exception {
+    monitor.report("shop", "data-db", INACCESSIBLE, "DiskFailure");
+    assertThat(servedAfterMinutes(4)).isEqualTo("db");
+    var lost = new VolumeHealthCondition(INACCESSIBLE, "PathLost", "");
+    String volume = server.pod("shop", "spare").volumes().getFirst().name();
+    server.setPodHealth("shop", "spare", volume, clock.instant(), lost);
+    assertThat(servedAfterMinutes(2)).isEqualTo("db");
+    assertThat(server).hasEvent("shop", "db", "FailoverBlocked");
+  }
+
+  @Test
+  void aDegradedStandbyTakesOver(InMemoryApiServer server) throws Exception {
+    monitor.report("shop", "data-spare", DEGRADED, "Slow");
+    monitor.report("shop", "data-db", INACCESSIBLE, "DiskFailure");
+    assertThat(servedAfterMinutes(6)).isEqualTo("spare");
+    assertThat(server).hasNoEvent("shop", "db", "FailoverBlocked");
+  }
+
+  @Test
+  void aStandbyIsChosenOnlyOnceItIsReady(InMemoryApiServer server) throws Exception {
+    setStandbyReady(server, "False");
+    var lost = new VolumeHealthCondition(INACCESSIBLE, "PathLost", "");
+    server.setPodHealth("shop", "db", "data", clock.instant(), lost);
+    assertThat(servedAfterMinutes(5)).isEqualTo("db");
+    assertThat(server).hasEvent("shop", "db", "FailoverBlocked");
+    setStandbyReady(server, "True");
+    assertThat(servedAfterMinutes(1)).isEqualTo("spare");
+  }
+
+  @Test
+  void aStandbyOnALostNodeIsNotChosen(InMemoryApiServer server, FakeCluster cluster)
+      throws Exception {
+    monitor.report("shop", "data-db", INACCESSIBLE, "DiskFailure");
+    assertThat(servedAfterMinutes(4)).isEqualTo("db");
+    cluster.loseNode("node-2").sync();
+    assertThat(servedAfterMinutes(2)).isEqualTo("db");
+    assertThat(server).hasEvent("shop", "db", "FailoverBlocked");
+    assertThat(server).hasEvent("shop", "db", "ReplacingVolume");
+  }
+
+  @Test
+  void aTerminatingStandbyIsNotChosen(InMemoryApiServer server) throws Exception {
+    String keepPod =
+        """
+        {"metadata": {"finalizers": ["example.com/slow-shutdown"]}}
+        """;
+    server.patch("pods", "shop", "spare", keepPod);
+    server.delete("pods", "shop", "spare");
+    monitor.report("shop", "data-db", INACCESSIBLE, "DiskFailure");
+    assertThat(servedAfterMinutes(6)).isEqualTo("db");
+    assertThat(server).hasEvent("shop", "db", "FailoverBlocked");
+  }
+
+  @Test
+  void aStandbyWithoutAPodIsNotChosen(InMemoryApiServer server) throws Exception {
+    server.delete("pods", "shop", "spare");
+    monitor.report("shop", "data-db", INACCESSIBLE, "DiskFailure");
+    assertThat(servedAfterMinutes(6)).isEqualTo("db");
     assertThat(server).hasEvent("shop", "db", "FailoverBlocked");
   }
 

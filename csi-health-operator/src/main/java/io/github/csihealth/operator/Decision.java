@@ -81,7 +81,7 @@ public record Decision(
     /** It is safe to act. */
     SAFE,
 
-    /** No fault to act on is reported. */
+    /** No fault to act on is reported. This does not mean that a pod is Ready. */
     NOT_FAILED,
 
     /** The failure has not lasted long enough. */
