@@ -133,6 +133,7 @@ final class ActionDecider {
             .or(() -> objectionToUnknownDriver(claim))
             .or(() -> heartbeats.objectionToHealth(claim))
             .or(() -> confirmation.objection(claim, since.orElseThrow().plus(minAge), heartbeats))
+            .or(() -> heartbeats.objectionToWatchedAge(claim, minAge))
             .orElseGet(() -> safe(minAge));
     confirmation.recordDecision(claim, decision, heartbeats);
     Finding fault = Findings.withSince(stored, since.orElse(null));

@@ -201,7 +201,7 @@ final class ClusterView {
       freshness.endGracePeriod(key);
     }
     actions.observe(claim, now, delivery);
-    claims.put(claim, json);
+    claims.put(claim, json, now);
     if (claims.isTerminating(claim)) {
       forgetFailure(claim, now);
     } else {
@@ -376,6 +376,12 @@ final class ClusterView {
    */
   synchronized void refresh(Instant now) {
     pods.refresh(now);
+  }
+
+  /** Records that all watches are open, so a fault that arrives later began after this time. */
+  synchronized void recordWatched(Instant now) {
+    claims.recordWatched(now);
+    pods.recordWatched(now);
   }
 
   /**

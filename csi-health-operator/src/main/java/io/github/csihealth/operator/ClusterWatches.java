@@ -244,6 +244,11 @@ final class ClusterWatches {
     return informers.values().stream().allMatch(informer -> informer.isWatched(WATCH_GRACE));
   }
 
+  /** Whether each watch works now, without a grace period. */
+  boolean areAllOpen() {
+    return informers.values().stream().allMatch(informer -> informer.isWatched(Duration.ZERO));
+  }
+
   /** Fails if a watch has failed for too long, or if the shared supervisor has found a problem. */
   ProbeResult liveness() {
     return informers.values().stream()

@@ -21,6 +21,7 @@ import io.github.csihealth.runtime.internal.client.Namespaces;
 import io.github.csihealth.runtime.internal.supervision.ProbeResults;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
@@ -122,7 +123,11 @@ public class HealthWatcher implements AutoCloseable {
 
   private void refreshView() {
     publishWatchState();
-    view.refresh(clock.instant());
+    Instant now = clock.instant();
+    if (watches.areAllOpen()) {
+      view.recordWatched(now);
+    }
+    view.refresh(now);
   }
 
   /** Tells the view whether the watches work. */
@@ -268,7 +273,9 @@ public class HealthWatcher implements AutoCloseable {
    * copy.
    *
    * <p>The storage is unusable if one of these objects reports that, and {@link Decision#finding}
-   * says which does. A fault that worsens keeps its age.
+   * says which does. A fault that worsens keeps its age. Unless a heartbeat confirms the fault, its
+   * age never counts from before this watcher last saw the object without it, because the clock of
+   * its writer may be slow.
    *
    * <ul>
    *   <li><b>A PVC of the pod</b> is {@code Inaccessible} or has {@code DataLoss}. That counts only

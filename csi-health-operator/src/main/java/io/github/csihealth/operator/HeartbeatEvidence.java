@@ -18,6 +18,7 @@ import io.github.csihealth.reconcile.internal.heartbeat.HeartbeatLease;
 import io.github.csihealth.reconcile.internal.heartbeat.HeartbeatVerdict;
 import io.github.csihealth.reconcile.internal.heartbeat.LastPoll;
 import io.github.csihealth.reconcile.internal.objects.Usability;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
@@ -134,6 +135,20 @@ final class HeartbeatEvidence {
   /** The heartbeats that say that the stored health of this PVC is current. */
   List<HeartbeatLease> vouchingFor(Claim claim) {
     return ofDriver(claim).stream().filter(each -> each.vouchesFor(claim, now)).toList();
+  }
+
+  /**
+   * Objects if the PVC was seen without its failure less than {@code minAge} ago, because a slow
+   * clock of the writer makes a new failure look old. A monitor whose heartbeat shows its polls is
+   * exempt: {@link FailureConfirmation} compares the times of that monitor only with each other.
+   */
+  Optional<Decision> objectionToWatchedAge(Claim claim, Duration minAge) {
+    if (vouchingFor(claim).stream().anyMatch(each -> each.lastPoll().isPresent())) {
+      return Optional.empty();
+    }
+    return claims
+        .lastSeenWithout(claim, demand.statuses())
+        .flatMap(time -> Decisions.objectionToAge(Duration.between(time, now), minAge));
   }
 
   /**

@@ -127,7 +127,10 @@ final class ReplacementRule {
   }
 
   private Optional<Decision> checkConfirmation() {
-    return confirmation.objection(inputs.claim(), inputs.minAgeReachedAt(), inputs.heartbeats());
+    HeartbeatEvidence heartbeats = inputs.heartbeats();
+    return confirmation
+        .objection(inputs.claim(), inputs.minAgeReachedAt(), heartbeats)
+        .or(() -> heartbeats.objectionToWatchedAge(inputs.claim(), inputs.policy().minAge()));
   }
 
   /**

@@ -8,6 +8,7 @@ import static io.github.csihealth.operator.ClusterSnapshot.Resource.VOLUMES;
 import static io.github.csihealth.operator.Shop.STATEFUL_SET;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.PodStorageHealth.Finding;
@@ -100,6 +101,7 @@ class ActionDeciderTest {
     shop.set(VOLUMES, shop.volumeOf(DATA), "/spec/csi", "{'driver': '%s'}", VSPHERE);
     shop.view().setDriversWithoutHeartbeat(Set.of(VSPHERE));
     annotateAsVsphere("inaccessible", "Sun Mar  1 23:00:00 UTC 2026");
+    shop.passSeconds(300);
     assertThat(decide().isSafe()).isTrue();
 
     annotateAsVsphere("inaccessible", "Sun Mar  1 22:00:00 UTC 2026");
@@ -159,6 +161,23 @@ class ActionDeciderTest {
     }
 
     assertThat(Reachable.strings(shop.view())).doesNotContain(podUid, claimUid);
+  }
+
+  @Test
+  void aDeletedPvcLeavesNoAgeBehind() {
+    String firstUid = shop.put(CLAIMS, brief()).at("/metadata/uid").asText();
+    shop.remove(CLAIMS, "brief");
+    // The view remembers the UIDs of the latest 1,000 deleted PVCs.
+    for (int i = 0; i < 1000; i++) {
+      shop.put(CLAIMS, brief());
+      shop.remove(CLAIMS, "brief");
+    }
+
+    assertThat(Reachable.strings(shop.view())).doesNotContain(firstUid);
+  }
+
+  private static ObjectNode brief() {
+    return Shop.json("{'metadata': {'namespace': 'shop', 'name': 'brief'}}");
   }
 
   @Test

@@ -143,6 +143,7 @@ class ForgedFailureTest {
         "volumehealth.storage.kubernetes.io/health-timestamp",
         "Sun Mar  1 23:00:00 UTC 2026");
     shop.annotate(CLAIMS, DATA, "volumehealth.storage.kubernetes.io/health", "inaccessible");
+    shop.passSeconds(300);
     assertThat(fixture.pollAndDecide(DATA, POLICY).isSafe()).isFalse();
     fixture.usePolicy(POLICY.allowingMissingHeartbeat());
     fixture.pollAndExpect(reason);

@@ -3,6 +3,7 @@ package io.github.csihealth.operator;
 import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.PodHealthAnnotation;
@@ -13,13 +14,19 @@ import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.operator.Decision.Reason;
+import io.github.csihealth.runtime.Clients;
+import io.github.csihealth.runtime.KubernetesApi;
+import io.github.csihealth.runtime.StreamInterceptor;
 import io.github.csihealth.testkit.ManualClock;
 import io.github.csihealth.testkit.apiserver.FakeCluster;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -142,6 +149,50 @@ class MayActOnNodeFaultTest {
     fixture.startMonitorAndWatcher();
 
     assertThat(decideAfter(Duration.ZERO).isSafe()).isTrue();
+  }
+
+  @Test
+  void aSlowClockOfTheNodeDoesNotShortenTheWait() throws Exception {
+    server.labelPod("shop", "db-0", Map.of("role", "primary")); // Arrives once the watch is open.
+    assertThat(decideAfter(Duration.ofMinutes(10)).reason()).isEqualTo(Reason.NOT_FAILED);
+    Instant slowTime = clock.instant().minus(Duration.ofMinutes(6));
+    var lost = new VolumeHealthCondition(INACCESSIBLE, "NoRoute", "");
+    server.setPodHealth("shop", "db-0", "v0", slowTime, lost);
+
+    assertThat(decideAfter(Duration.ofSeconds(299)).reason()).isEqualTo(Reason.TOO_EARLY);
+    assertThat(decideAfter(Duration.ofSeconds(1)).isSafe()).isTrue();
+  }
+
+  @Test
+  void aFaultThatBeganWhileTheWatchWasDownCountsFromItsStoredTime() throws Exception {
+    var refreshes = new AtomicInteger();
+    InstantSource countingRefreshes =
+        () -> {
+          if (Thread.currentThread().getName().contains("watcher")) {
+            refreshes.incrementAndGet();
+          }
+          return clock.instant();
+        };
+    var mayWatchPods = new CountDownLatch(1);
+    KubernetesApi real = Clients.plain(server.url());
+    var api =
+        new StreamInterceptor(
+            real,
+            path -> {
+              if (path.contains("/pods") && StreamInterceptor.isInformerWatch(path)) {
+                mayWatchPods.await();
+              }
+              return real.stream(path);
+            });
+    // It trusts no heartbeat, because each renewal would refresh the view while the watch opens.
+    fixture.startWatcher(fixture.builder(api).clock(countingRefreshes));
+    fail(Source.NODE, "NoRoute");
+    clock.advance(FIVE_MINUTES);
+    int earlierRefreshes = refreshes.get();
+    eventually("the view is refreshed", () -> refreshes.get() > earlierRefreshes);
+    mayWatchPods.countDown();
+
+    assertThat(decideAfter(Duration.ZERO).reason()).isEqualTo(Reason.SAFE);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.github.csihealth.operator.internal.safety;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.groupingBy;
 
 import com.google.common.collect.Maps;
@@ -18,7 +19,8 @@ import java.util.stream.Collectors;
 /**
  * Tracks since when the volumes of pods have been unusable according to their nodes, which store
  * that on the pod and the CSINode. A volume keeps its age if the fault's reason changes or the
- * fault worsens, as long as the same source reports it.
+ * fault worsens, as long as the same source reports it. A node's clock may be slow, so no age
+ * begins before the pod was last seen without the fault.
  */
 public final class UnusableOnNodes {
   private static final Set<Source> NODE_SOURCES =
@@ -32,6 +34,7 @@ public final class UnusableOnNodes {
   }
 
   private final AgeStore<Part> ages = new AgeStore<>(AgeRule.UNUSABLE_TOGETHER);
+  private final FaultSightings<Part> sightings = new FaultSightings<>();
 
   /**
    * Records the storage health that is stored for a pod.
@@ -51,18 +54,31 @@ public final class UnusableOnNodes {
             /* mayBeCopied= */ false,
             now,
             delivery);
-    var unusable = new ArrayList<Finding>();
-    for (Map.Entry<Part, List<Finding>> part : worstFirst.entrySet()) {
-      Instant since =
-          starts.getOrDefault(part.getKey(), Map.of()).get(VolumeHealthStatusType.INACCESSIBLE);
+    var unusableSince = new LinkedHashMap<Part, Instant>();
+    for (Part part : worstFirst.keySet()) {
+      Instant since = starts.getOrDefault(part, Map.of()).get(VolumeHealthStatusType.INACCESSIBLE);
       if (since != null) {
-        unusable.add(Findings.withSince(part.getValue().getFirst(), since));
+        unusableSince.put(part, since);
       }
     }
+    sightings.observe(storage.podUid(), unusableSince.keySet(), now);
+
+    var unusable = new ArrayList<Finding>();
+    unusableSince.forEach((part, since) -> {
+      Instant lastUsable = sightings.lastSeenWithout(storage.podUid(), Set.of(part)).orElse(since);
+      Finding worst = requireNonNull(worstFirst.get(part)).getFirst();
+      unusable.add(Findings.withSince(worst, TransitionTimes.later(since, lastUsable)));
+    });
     return List.copyOf(unusable);
   }
 
+  /** Records that the watches work, so that the last observation of each pod still holds. */
+  public void recordWatched(Instant now) {
+    sightings.recordWatched(now);
+  }
+
   public void forget(String podUid) {
+    sightings.forget(podUid);
     ages.forget(podUid);
   }
 }

@@ -13,14 +13,18 @@ import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.PodStorageHealth;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.operator.internal.objects.LifecycleFields;
 import io.github.csihealth.operator.internal.objects.VolumeFields;
+import io.github.csihealth.operator.internal.safety.FaultSightings;
 import io.github.csihealth.operator.internal.safety.Owner;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.objects.ResourceVersions;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,16 +71,41 @@ public final class ObservedClaims {
   /** By PV name, the driver of each bound PV whose PVC is outside of the watched namespaces. */
   private final Map<String, String> driverByUnwatchedVolume = new HashMap<>();
 
+  private final FaultSightings<VolumeHealthStatusType> sightings = new FaultSightings<>();
   private final ViewOptions options;
 
   public ObservedClaims(ViewOptions options) {
     this.options = options;
   }
 
-  public void put(Claim claim, JsonNode json) {
-    claimsByKey.put(key(claim), claim);
+  public void put(Claim claim, JsonNode json, Instant now) {
+    Claim previous = claimsByKey.put(key(claim), claim);
+    if (previous != null && !previous.uid().equals(claim.uid())) {
+      sightings.forget(previous.uid());
+    }
+    sightings.observe(claim.uid(), statusesOf(claim), now);
     keysByNamespace.put(claim.namespace(), key(claim));
     metadataByKey.put(key(claim), Metadata.read(json));
+  }
+
+  /** The statuses in the PVC's health, and in the reports of csi-addons on it. */
+  private static Set<VolumeHealthStatusType> statusesOf(Claim claim) {
+    var statuses = EnumSet.noneOf(VolumeHealthStatusType.class);
+    claim.health().conditions().forEach(condition -> statuses.add(condition.status()));
+    for (VolumeHealthStatus report : claim.nodeHealth().values()) {
+      report.conditions().forEach(condition -> statuses.add(condition.status()));
+    }
+    return statuses;
+  }
+
+  /** Records that the watches work, so that each PVC still has its observed health. */
+  public void recordWatched(Instant now) {
+    sightings.recordWatched(now);
+  }
+
+  /** When the PVC was last seen with none of these statuses; empty if it never was. */
+  public Optional<Instant> lastSeenWithout(Claim claim, Set<VolumeHealthStatusType> statuses) {
+    return sightings.lastSeenWithout(claim.uid(), statuses);
   }
 
   /** Removes the PVC with this key, and returns its last version. */
@@ -84,6 +113,7 @@ public final class ObservedClaims {
     metadataByKey.remove(key);
     Optional<Claim> removed = Optional.ofNullable(claimsByKey.remove(key));
     removed.ifPresent(claim -> keysByNamespace.remove(claim.namespace(), key));
+    removed.ifPresent(claim -> sightings.forget(claim.uid()));
     return removed;
   }
 

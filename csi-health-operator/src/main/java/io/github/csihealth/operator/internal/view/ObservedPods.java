@@ -290,6 +290,11 @@ public final class ObservedPods {
     return formerPods.usersOf(key(claim)).stream().map(OwnedPod::pod).toList();
   }
 
+  /** Records that the watches work, so that each pod still has its observed health. */
+  public void recordWatched(Instant now) {
+    unusableOnNodes.recordWatched(now);
+  }
+
   /** Brings the health of all pods, and the grace periods of all PVCs, up to date. */
   public void refresh(Instant now) {
     freshness.refresh(byClaim.keySet(), now); // publish() refreshes the PVCs that have a pod.

@@ -199,7 +199,8 @@ class RemediatorTest {
   @Test
   void oneVolumeIsReplacedAtATime() {
     database.start("db-0", CONSENT);
-    database.start("db-1", CONSENT);
+    database.start(
+        "db-1", Map.of(Remediator.REPLACE_AFTER, "0s", Remediator.REPLACE_ONLY_COPY, "true"));
     database.failDisk("db-0", HOUR);
     // The first replacement is stuck at creating the new PVC.
     server.failNext(
