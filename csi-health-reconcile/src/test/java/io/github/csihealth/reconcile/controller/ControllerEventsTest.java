@@ -15,7 +15,9 @@ import static io.github.csihealth.reconcile.fixtures.ControllerFixture.T0;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
 import io.github.csihealth.reconcile.fixtures.FakeApiServer;
@@ -385,6 +387,88 @@ class ControllerEventsTest {
     fixture.reportAndSettle("data", UNRECOGNIZED, SLOW, UNRECOGNIZED);
     assertThat(fixture.eventMessages("data").get(0)).doesNotContain("Last known");
     assertThat(fixture.eventMessages("data").get(2)).endsWith("Last known: Degraded/Slow");
+  }
+
+  private static VolumeHealthReport failedCheck(String message) {
+    return VolumeHealthReport.of(
+        new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "ApiDown", message));
+  }
+
+  @Test
+  void theEventOfAFailedCheckHasItsReasonAndMessage() {
+    fixture.reportAndSettle("data", failedCheck("no route"));
+    assertThat(fixture.eventMessages("data"))
+        .containsExactly("The driver could not check the volume (Unknown/ApiDown: no route)");
+  }
+
+  @Test
+  void theEventOfAnUnrecognizedStatusNamesIt() {
+    var migrating = new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "Migrating", "", "4");
+    fixture.reportAndSettle("data", VolumeHealthReport.of(migrating));
+    assertThat(fixture.eventMessages("data"))
+        .containsExactly("The driver reports a status that is not known (4/Migrating)");
+  }
+
+  @Test
+  void aFailedCheckWhoseMessageKeepsChangingUpdatesOneEventEveryFiveMinutes() {
+    for (int second = 0; second <= 300; second += 10) {
+      fixture.reportAndSettle("data", failedCheck("down for " + second));
+    }
+    assertThat(fixture.events("data")).containsExactly("UnknownCondition 2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aVolumeWhoseCheckAloneHasFailedDoesNotRecover(boolean restarts) {
+    fixture.reportAndSettle("data", HEALTHY, failedCheck("no route"));
+    if (restarts) {
+      fixture.restart();
+    }
+    fixture.reportAndSettle("data", HEALTHY);
+    fixture.restart();
+    fixture.reportAndSettle("data", HEALTHY);
+
+    assertThat(fixture.events("data")).containsExactly("UnknownCondition 1", "Known 1");
+    assertThat(fixture.api.eventsOf("data").getLast().path("type").asText()).isEqualTo("Normal");
+  }
+
+  @Test
+  void recoveriesAndEndsOfUnknownHealthAreCountedApart() {
+    for (int round = 0; round < 2; round++) {
+      fixture.reportAndSettle("data", SLOW, HEALTHY, failedCheck("no route"), HEALTHY);
+    }
+    assertThat(fixture.events("data"))
+        .containsExactly("Abnormal 2", "Recovered 2", "UnknownCondition 2", "Known 2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFaultThatEndsDuringAFailedCheckRecovers(boolean restarts) {
+    fixture.reportAndSettle("data", SLOW, failedCheck("no route"));
+    if (restarts) {
+      fixture.api.stripHealth("data"); // Now only the Event names the fault.
+      fixture.restart();
+    }
+    fixture.reportAndSettle("data", HEALTHY);
+    assertThat(fixture.events("data")).endsWith("Recovered 1");
+  }
+
+  @Test
+  void aRecoveryIsNotLostInAFailedCheckThatFollowsAtOnce() {
+    fixture.reportAndSettle("data", SLOW);
+    List.of(HEALTHY, failedCheck("no route")).forEach(report -> fixture.report("data", report));
+    fixture.reportAndSettle("data", HEALTHY);
+    assertThat(fixture.events("data")).endsWith("Recovered 1");
+  }
+
+  @Test
+  void aRecoveryThatIsRepeatedAfterLostResponsesKeepsItsReason() {
+    fixture.reportAndSettle("data", SLOW);
+    applyRequestsButLoseResponses();
+    fixture.reportAndSettle("data", HEALTHY, SLOW, HEALTHY);
+    fixture.healNetwork();
+    fixture.runSeconds(600);
+    assertThat(fixture.events("data")).endsWith("Recovered 2");
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.internal.objects.InferredDeletion;
 import io.github.csihealth.reconcile.internal.queue.Priority;
 import java.util.List;
@@ -28,6 +29,7 @@ public record HealthEvent(String reason, String conditionKeys, String message, P
 
   static final String ABNORMAL_REASON = "VolumeHealthAbnormal";
   static final String RECOVERED_REASON = "VolumeHealthRecovered";
+  static final String KNOWN_REASON = "VolumeHealthKnown";
   static final String UNKNOWN_REASON = "UnknownVolumeHealthCondition";
   static final String NOT_FOUND_REASON = "VolumeHealthNotFound";
   static final String BACKEND_ABNORMAL_REASON = "StorageHealthAbnormal";
@@ -36,23 +38,31 @@ public record HealthEvent(String reason, String conditionKeys, String message, P
   private static final int MAX_MESSAGE_LENGTH = 1024;
   private static final String ELLIPSIS = "...";
 
+  /** Limits the cause of unknown health, to leave room for the last known conditions. */
+  private static final int MAX_CAUSE_LENGTH = 512;
+
+  private static final String LAST_KNOWN = ". Last known:";
+
   private static final HealthEvent RECOVERED =
       new HealthEvent(
           RECOVERED_REASON, NO_KEYS, "The driver reports no condition", Priority.RECOVERY);
+
+  private static final HealthEvent KNOWN =
+      new HealthEvent(KNOWN_REASON, NO_KEYS, RECOVERED.message, Priority.RECOVERY);
 
   public static final HealthEvent NOT_FOUND =
       new HealthEvent(
           NOT_FOUND_REASON, NO_KEYS, InferredDeletion.CONDITION.message(), Priority.INACCESSIBLE);
 
   public HealthEvent {
-    message = truncate(message);
+    message = truncate(message, MAX_MESSAGE_LENGTH);
   }
 
-  private static String truncate(String message) {
-    if (message.length() <= MAX_MESSAGE_LENGTH) {
+  private static String truncate(String message, int maxLength) {
+    if (message.length() <= maxLength) {
       return message;
     }
-    int end = MAX_MESSAGE_LENGTH - ELLIPSIS.length();
+    int end = maxLength - ELLIPSIS.length();
     if (Character.isLowSurrogate(message.charAt(end))) {
       end--; // Do not split a surrogate pair.
     }
@@ -94,20 +104,52 @@ public record HealthEvent(String reason, String conditionKeys, String message, P
         Priority.DATA_LOSS);
   }
 
-  /** The Event for a volume whose health is unknown, which names its last known conditions. */
-  public static HealthEvent unknown(VolumeHealthStatus lastKnown) {
+  /**
+   * The Event for a volume whose health is unknown, which names its last known conditions.
+   *
+   * @param causes the failed checks, and the conditions with an unrecognized status
+   */
+  public static HealthEvent unknown(
+      List<VolumeHealthCondition> causes, VolumeHealthStatus lastKnown) {
+    String summary =
+        causes.stream().allMatch(HealthEvent::isFailedCheck)
+            ? "The driver could not check the volume"
+            : "The driver reports a status that is not known";
+    String cause = truncate(Joiner.on(", ").join(causes), MAX_CAUSE_LENGTH);
     String keys = keys(lastKnown);
+    String suffix = keys.isEmpty() ? "" : LAST_KNOWN + " " + keys;
     return new HealthEvent(
-        UNKNOWN_REASON,
-        keys,
-        "The driver reports a status that is not known"
-            + (keys.isEmpty() ? "" : ". Last known: " + keys),
-        Priority.ROUTINE);
+        UNKNOWN_REASON, keys, summary + " (" + cause + ")" + suffix, Priority.ROUTINE);
+  }
+
+  private static boolean isFailedCheck(VolumeHealthCondition condition) {
+    return condition.statusText().equals(VolumeHealthStatusType.UNKNOWN.value());
+  }
+
+  /**
+   * Returns the end of a message about {@linkplain #unknown unknown} health, which lists the last
+   * known conditions after a space; empty if there are none. The driver's text is in parentheses,
+   * so it cannot imitate that list.
+   */
+  static String lastKnownIn(String message) {
+    int start = message.indexOf(LAST_KNOWN, message.lastIndexOf(')') + 1);
+    return start < 0 ? "" : message.substring(start + LAST_KNOWN.length());
+  }
+
+  /**
+   * Returns the Event for a volume that has had no fault to recover from. The recovery of a PVC
+   * then says only that its health is known again. Any other Event stays as it is.
+   */
+  HealthEvent withoutRecovery() {
+    return equals(RECOVERED) ? KNOWN : this;
   }
 
   /** The Event that a controller would have emitted when it stored this health. */
   public static HealthEvent ofStored(VolumeHealthStatus stored) {
-    return stored.state() == HealthState.UNKNOWN ? unknown(VolumeHealthStatus.ABSENT) : of(stored);
+    if (stored.state() == HealthState.UNKNOWN) {
+      return unknown(stored.conditions(), VolumeHealthStatus.ABSENT);
+    }
+    return of(stored);
   }
 
   /** An Event from before a restart. Only its reason and message are known. */
@@ -128,7 +170,16 @@ public record HealthEvent(String reason, String conditionKeys, String message, P
   }
 
   boolean isWarning() {
-    return !reason.equals(RECOVERED_REASON) && !reason.equals(BACKEND_RECOVERED_REASON);
+    return !isAboutHealthyVolume() && !reason.equals(BACKEND_RECOVERED_REASON);
+  }
+
+  private boolean isAboutHealthyVolume() {
+    return reason.equals(RECOVERED_REASON) || reason.equals(KNOWN_REASON);
+  }
+
+  /** Whether this is a Warning about a fault, even if only about the last known one. */
+  boolean showsFault() {
+    return reason.equals(UNKNOWN_REASON) ? !lastKnownIn(message).isEmpty() : isWarning();
   }
 
   boolean isAboutHealth() {
@@ -138,11 +189,16 @@ public record HealthEvent(String reason, String conditionKeys, String message, P
   /** Whether both Events report the same state, perhaps with different messages from the driver. */
   public boolean isSameState(HealthEvent other) {
     if (!reason.equals(other.reason)) {
-      return false;
+      return isAboutHealthyVolume() && other.isAboutHealthyVolume();
     }
     // A listed Event has no keys, so only its message can match.
     boolean hasSameKeys = !conditionKeys.isEmpty() && conditionKeys.equals(other.conditionKeys);
-    return hasSameKeys || message.equals(other.message);
+    return hasSameKeys || stateInMessage().equals(other.stateInMessage());
+  }
+
+  /** Returns the message without the cause of unknown health, which may differ in each poll. */
+  private String stateInMessage() {
+    return reason.equals(UNKNOWN_REASON) ? lastKnownIn(message) : message;
   }
 
   /** Whether this is a Warning, and the other Event is a recovery or a less urgent Warning. */

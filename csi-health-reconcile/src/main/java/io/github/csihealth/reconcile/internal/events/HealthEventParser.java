@@ -22,6 +22,7 @@ public final class HealthEventParser {
   private static final Set<String> RECOVERY_REASONS =
       Set.of(
           HealthEvent.RECOVERED_REASON,
+          HealthEvent.KNOWN_REASON,
           HealthEvent.BACKEND_RECOVERED_REASON,
           LEGACY_RECOVERED_REASON);
   private static final Set<String> ABNORMAL_REASONS =
@@ -68,7 +69,9 @@ public final class HealthEventParser {
     if (!reportsUnknownHealth && !ABNORMAL_REASONS.contains(reason)) {
       return Optional.empty();
     }
-    List<VolumeHealthCondition> conditions = conditionsIn(message, conditionKeys);
+    String listed =
+        reason.equals(HealthEvent.UNKNOWN_REASON) ? HealthEvent.lastKnownIn(message) : message;
+    List<VolumeHealthCondition> conditions = conditionsIn(listed, conditionKeys);
     if (reportsUnknownHealth || conditions.isEmpty()) {
       conditions.add(new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, reason, message));
     }

@@ -16,6 +16,11 @@ final class RecentEvents {
     boolean shows(HealthEvent state) {
       return occurrence.event().isSameState(state);
     }
+
+    /** Whether an update of this object can show the Event. An update cannot change the reason. */
+    boolean canShow(HealthEvent event) {
+      return shows(event) && occurrence.event().reason().equals(event.reason());
+    }
   }
 
   /** The last occurrence of each object, in the order in which they were sent. */
@@ -28,7 +33,7 @@ final class RecentEvents {
   Optional<EventOccurrence> nextOccurrence(HealthEvent state, Instant now) {
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
-      if (entry.shows(state)) {
+      if (entry.canShow(state)) {
         EventOccurrence last = entry.occurrence;
         EventOccurrence next = entry.isAccepted ? last.repeated(state, now) : last.withEvent(state);
         boolean wasSentLast = i == entries.size() - 1;
@@ -54,7 +59,7 @@ final class RecentEvents {
   }
 
   private void add(Entry entry) {
-    entries.removeIf(earlier -> earlier.shows(entry.occurrence.event()));
+    entries.removeIf(earlier -> earlier.canShow(entry.occurrence.event()));
     forget(entry.occurrence);
     entries.add(entry);
     if (entries.size() > MAX_SIZE) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.AnnouncedHealth;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import java.time.Instant;
@@ -74,9 +75,45 @@ class AnnouncedHealthTest {
   @Test
   void anEventAboutUnknownHealthKeepsTheLastKnownFault() {
     VolumeHealthStatus lastKnown = health(SLOW);
-    assertThat(emitted(HealthEvent.unknown(lastKnown)).conditions())
+    assertThat(emitted(HealthEvent.unknown(List.of(failedCheck("")), lastKnown)).conditions())
         .map(VolumeHealthCondition::statusText)
         .containsExactly("Degraded", "Unknown");
+  }
+
+  private static VolumeHealthCondition failedCheck(String message) {
+    return new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "ApiDown", message);
+  }
+
+  @Test
+  void theMessageOfAFailedCheckNeitherAddsNorHidesAFault() {
+    String quote = "(was DataLoss/Gone). Last known: DataLoss/Gone";
+    for (String message : List.of(quote, quote.repeat(30))) {
+      var checks = List.of(failedCheck(message));
+      assertThat(emitted(HealthEvent.unknown(checks, health())).conditions())
+          .map(VolumeHealthCondition::statusText)
+          .containsExactly("Unknown");
+      assertThat(emitted(HealthEvent.unknown(checks, health(SLOW))).conditions())
+          .map(VolumeHealthCondition::statusText)
+          .containsExactly("Degraded", "Unknown");
+    }
+  }
+
+  @Test
+  void anEventAboutUnknownHealthIsReadWithoutItsCauseToo() {
+    String message = "The driver reports a status that is not known. Last known: Degraded/Slow";
+    HealthEvent listed = HealthEvent.ofListed("UnknownVolumeHealthCondition", message);
+
+    assertThat(emitted(listed).conditions())
+        .map(VolumeHealthCondition::statusText)
+        .containsExactly("Degraded", "Unknown");
+    var checks = List.of(failedCheck("no route"));
+    assertThat(listed.isSameState(HealthEvent.unknown(checks, health(SLOW)))).isTrue();
+    assertThat(listed.isSameState(HealthEvent.unknown(checks, health()))).isFalse();
+  }
+
+  @Test
+  void theEndOfUnknownHealthHasNoConditions() {
+    assertThat(emitted(HealthEvent.of(health()).withoutRecovery()).conditions()).isEmpty();
   }
 
   @Test

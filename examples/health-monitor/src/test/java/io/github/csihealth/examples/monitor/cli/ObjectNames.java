@@ -56,6 +56,7 @@ final class ObjectNames {
                     Instant.EPOCH),
             () -> controller.report("vol", VolumeHealthReport.HEALTHY, Instant.EPOCH),
             () -> controller.report("vol", VolumeHealthReport.UNKNOWN, Instant.EPOCH),
+            () -> controller.report("vol", VolumeHealthReport.HEALTHY, Instant.EPOCH),
             () -> controller.reportMissing(List.of("vol"), Instant.EPOCH))) {
       report.run();
       controller.sendDue(request -> addEvent(request, "for driver " + driver), () -> Instant.EPOCH);
