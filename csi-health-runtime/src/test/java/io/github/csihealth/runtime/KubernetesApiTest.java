@@ -103,6 +103,25 @@ class KubernetesApiTest {
     threads.shutdownNow();
   }
 
+  /** The API server derives the field manager of a write from its user agent. */
+  @ParameterizedTest
+  @EnumSource
+  void aWriteHasTheUserAgentOfTheClient(Clients.Kind kind) throws Exception {
+    var userAgent = new CompletableFuture<String>();
+    KubernetesApi api =
+        serve(
+            kind,
+            exchange -> {
+              userAgent.complete(exchange.getRequestHeaders().getFirst("User-Agent"));
+              exchange.sendResponseHeaders(204, -1);
+            });
+
+    api.send("PATCH", "/status", "application/merge-patch+json", "{}");
+
+    assertThat(userAgent.join())
+        .startsWith(kind == Clients.Kind.OFFICIAL ? "Kubernetes Java Client/" : "fabric8");
+  }
+
   /**
    * A busy machine can make a round time out, so such a round is repeated. A client that limits its
    * concurrent requests times out in every round.

@@ -64,6 +64,20 @@ class ApiConnectionTest {
     threads.shutdownNow();
   }
 
+  @Test
+  void theUserAgentNamesTheMonitorAsTheFieldManager() throws Exception {
+    var userAgents = new CopyOnWriteArrayList<String>();
+    KubernetesApi api =
+        serve(exchange -> {
+          userAgents.addAll(exchange.getRequestHeaders().get("User-Agent"));
+          exchange.sendResponseHeaders(204, -1);
+        });
+
+    api.send("PATCH", "/status", "application/merge-patch+json", "{}");
+
+    assertThat(userAgents).singleElement().asString().startsWith("health-monitor/");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aStalledResponseTimesOut(boolean hasHeaders) throws Exception {
