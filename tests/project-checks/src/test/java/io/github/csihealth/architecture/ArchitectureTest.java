@@ -153,7 +153,7 @@ class ArchitectureTest {
     "okhttp3.., OkHttp|Fabric8OkHttp|OfficialClient",
     "io.micrometer.., HealthMetrics",
     "io.grpc.., CsiSource|DriverSource|DriverIdentity|DriverNameCheck|CallMetrics",
-    "io.github.csihealth.csi.., CsiSource|DriverSource|DriverIdentity|DriverNameCheck|DriverSecrets"
+    "io.github.csihealth.csi.., CsiSource|DriverSource|DriverIdentity|DriverNameCheck|DriverSecrets|FoundVolumes"
   })
   void onlyAdaptersUseTheOptionalDependenciesOfTheRuntime(String dependency, String adapters) {
     noClasses()

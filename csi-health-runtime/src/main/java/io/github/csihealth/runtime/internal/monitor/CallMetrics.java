@@ -21,9 +21,13 @@ import java.util.function.Predicate;
  *
  * @param isAudit tests whether a call belongs to the poller's audit. Such calls fail for the
  *     volumes of other nodes, or without secrets, so they do not count as health calls
+ * @param found the volumes for which {@code NOT_FOUND} is a failure. For any other volume, it is
+ *     the normal response of a controller plugin that runs on each node. It does not count as a
+ *     success either, which would outweigh the failures of that node's own volumes
  * @param onEnd runs when a call has ended
  */
-record CallMetrics(MetricStore metrics, Predicate<CallOptions> isAudit, Runnable onEnd)
+record CallMetrics(
+    MetricStore metrics, Predicate<CallOptions> isAudit, FoundVolumes found, Runnable onEnd)
     implements ClientInterceptor {
 
   /**
@@ -43,6 +47,14 @@ record CallMetrics(MetricStore metrics, Predicate<CallOptions> isAudit, Runnable
   public <Q, R> ClientCall<Q, R> interceptCall(
       MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
     return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+      private volatile boolean isForUnseenVolume;
+
+      @Override
+      public void sendMessage(Q request) {
+        isForUnseenVolume = found.isForUnseenVolume(request);
+        super.sendMessage(request);
+      }
+
       @Override
       public void start(Listener<R> listener, Metadata headers) {
         var time = Stopwatch.createStarted();
@@ -52,7 +64,10 @@ record CallMetrics(MetricStore metrics, Predicate<CallOptions> isAudit, Runnable
               public void onClose(Status status, Metadata trailers) {
                 try {
                   onEnd.run();
-                  count(method, options, status, Durations.elapsed(time));
+                  boolean mayBeOnAnotherNode =
+                      isForUnseenVolume && status.getCode() == Status.Code.NOT_FOUND;
+                  boolean isProbe = !isAudit.test(options) && !mayBeOnAnotherNode;
+                  count(method, isProbe, status, Durations.elapsed(time));
                 } finally {
                   super.onClose(status, trailers);
                 }
@@ -63,11 +78,10 @@ record CallMetrics(MetricStore metrics, Predicate<CallOptions> isAudit, Runnable
     };
   }
 
-  private void count(
-      MethodDescriptor<?, ?> method, CallOptions options, Status status, Duration time) {
+  private void count(MethodDescriptor<?, ?> method, boolean isProbe, Status status, Duration time) {
     metrics.recordGrpcCall("/" + method.getFullMethodName(), nameInGo(status.getCode()), time);
     String name = method.getBareMethodName();
-    if (name != null && HEALTH_CALLS.contains(name) && !isAudit.test(options)) {
+    if (name != null && HEALTH_CALLS.contains(name) && isProbe) {
       metrics.recordHealthCall(name, status.isOk(), time);
     }
   }

@@ -115,6 +115,44 @@ class DriverOutageTest {
         .noneMatch(sample -> sample.labelValues().contains("error"));
   }
 
+  private double probes(String method, String result) {
+    return fixture.monitor().metrics().stream()
+        .filter(sample -> sample.metric() == Metric.PROBES)
+        .filter(sample -> sample.labelValues().containsAll(List.of(method, result)))
+        .mapToDouble(Metric.Sample::value)
+        .sum();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ControllerGetVolumeHealth", "ControllerGetVolume"})
+  void notFoundIsAFailedProbeOnlyForAVolumeThatTheDriverHasHad(String method) {
+    if (method.equals("ControllerGetVolume")) {
+      driver.playVolumeConditions();
+    } else {
+      driver.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
+    }
+    fixture.addClaim("data");
+    driver.forget("data"); // As if the volume were on another node.
+    fixture.start();
+    fixture.awaitPolls(3);
+    assertThat(probes(method, "error")).isZero();
+    assertThat(probes(method, "success")).isZero();
+
+    driver.setHealth("data", DISK_SLOW);
+    eventually("the volume is found", () -> !fixture.conditions("data").isEmpty());
+    driver.forget("data");
+    eventually("a probe fails", () -> probes(method, "error") > 0);
+  }
+
+  @Test
+  void anyOtherErrorIsAFailedProbeFromTheStart() {
+    driver.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
+    fixture.addClaim("data");
+    driver.fail(GET_VOLUME_HEALTH, Status.INTERNAL);
+    fixture.start();
+    eventually("a probe fails", () -> probes("ControllerGetVolumeHealth", "error") > 0);
+  }
+
   @Test
   void aDeletedVolumeGetsAnEventAndAConditionAndKeepsItsFault() {
     fixture.addClaim("data", DISK_SLOW);

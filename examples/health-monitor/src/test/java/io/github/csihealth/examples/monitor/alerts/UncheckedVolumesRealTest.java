@@ -234,6 +234,22 @@ class UncheckedVolumesRealTest {
     assertExpectedAlerts();
   }
 
+  @Test
+  void sidecarsOnManyNodesRaiseAnAlertOnlyWhenTheirOwnVolumesFail() throws Exception {
+    // Each of six nodes has one volume. The sidecars of two of them are enough for the ratio.
+    for (String own : VOLUMES.subList(0, 2)) {
+      recover();
+      VOLUMES.stream().filter(volume -> !volume.equals(own)).forEach(driver::forget);
+      RecordedMonitor monitor = start(Source.PER_VOLUME);
+      monitor.runUntil(40);
+      breakChecks(Source.PER_VOLUME, List.of(own), Failure.NOT_FOUND);
+      monitor.runUntil(100);
+    }
+    history.expectQuiet(ANY_ALERT, 0, 40);
+    history.expectFiring(PROBES_FAILING, 90, 100);
+    assertExpectedAlerts();
+  }
+
   private RecordedMonitor start(Source source) throws Exception {
     return startAt(0, source);
   }
