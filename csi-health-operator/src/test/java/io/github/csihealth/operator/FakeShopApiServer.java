@@ -233,7 +233,9 @@ final class FakeShopApiServer implements Sender {
   /** A response whose body counts as the API server's own Status. */
   static ApiAnswer status(int code) {
     return new ApiAnswer(
-        code, Map.of(), "{\"metadata\": {}, \"message\": \"status " + code + "\"}");
+        code,
+        Map.of(),
+        "{\"kind\": \"Status\", \"metadata\": {}, \"message\": \"status " + code + "\"}");
   }
 
   /** Ends Terminating pods, then the PVCs that they held, and reclaims those volumes. */

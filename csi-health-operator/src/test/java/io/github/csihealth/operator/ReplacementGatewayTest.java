@@ -44,7 +44,10 @@ class ReplacementGatewayTest {
 
   /** The request has arrived without credentials, so this says nothing about its permissions. */
   private static final ApiAnswer FORBIDDEN_AS_ANONYMOUS =
-      new ApiAnswer(403, Map.of(), "{\"message\": \"\\\"system:anonymous\\\" cannot\"}");
+      new ApiAnswer(
+          403,
+          Map.of(),
+          "{\"kind\": \"Status\", \"message\": \"\\\"system:anonymous\\\" cannot\"}");
 
   private static final int STEPS_UNTIL_REPLACED = 5;
 
@@ -522,11 +525,9 @@ class ReplacementGatewayTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"{'message': 'no'}", "{'reason': 'No'}", "{'details': {}}"})
-  void oneFieldOfAStatusIsEnoughToRejectAnEviction(String body) {
+  void theJsonOfAGatewayIsNoRejectionOfAnEviction(String body) {
     assertThat(
-            fixture
-                .reconcile(respondingAlways(EVICTION_OR_DRY_RUN, Gateways.of(500, body)))
-                .reason())
-        .isEqualTo(Reason.DISRUPTION_BUDGET);
+            fixture.reconcile(respondingAlways(EVICTION_OR_DRY_RUN, Gateways.of(500, body))).kind())
+        .isEqualTo(Kind.FAILED);
   }
 }

@@ -114,11 +114,14 @@ class WriteRetryTest {
     assertThat(fixture.planAt(1, degraded("Slow")).write()).isPresent();
   }
 
+  private static String statusWith(String message) {
+    return "{\"kind\": \"Status\", \"message\": \"" + message + "\"}";
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {400, 413, 415, 422})
   void rejectedContentIsNotSentAgainForAnHour(int status) {
-    Plan next =
-        respond(fixture.planAt(0, degraded("Slow:1")), status, "{\"message\": \"bad reason\"}");
+    Plan next = respond(fixture.planAt(0, degraded("Slow:1")), status, statusWith("bad reason"));
     assertThat(next.lookAgain()).hasValue(ofSeconds(3600));
     assertThat(next.problem().orElseThrow())
         .startsWith("the API server returned " + status + ": bad reason");
@@ -170,17 +173,17 @@ class WriteRetryTest {
           """
           # body                | delay in seconds
           {"kind": "Status"}    | 3600
-          {"message": "no"}     | 3600
-          {"reason": "Invalid"} | 3600
-          {"details": {}}       | 3600
-          {"message": "<nil>"}  | 3600
+          {"kind": "Status", "message": "<nil>"} | 3600
+          {"message": "no"}     | 1
+          {"reason": "Invalid"} | 1
+          {"details": {}}       | 1
           ''                    | 1
           {}                    | 1
           {"kind": "Error"}     | 1
           {"error": "no"}       | 1
           no                    | 1
           """)
-  void aRejectionDelaysTheRetryByAnHourOnlyIfItsBodyLooksLikeAStatus(String body, long delay) {
+  void aRejectionDelaysTheRetryByAnHourOnlyIfItsBodyIsAStatus(String body, long delay) {
     assertThat(respond(fixture.planAt(0, degraded("Slow")), 422, body).lookAgain())
         .hasValue(ofSeconds(delay));
   }
@@ -214,9 +217,7 @@ class WriteRetryTest {
       int status, String message, String hint, Reason reason) {
     long now = 0;
     for (long delay : new long[] {1, 2, 4, 8, 16, 32, 64, 128, 256, 256}) {
-      Plan next =
-          respond(
-              fixture.planAt(now, degraded("Slow")), status, "{\"message\": \"" + message + "\"}");
+      Plan next = respond(fixture.planAt(now, degraded("Slow")), status, statusWith(message));
       assertThat(next.lookAgain()).hasValue(ofSeconds(delay));
       assertThat(next.problem())
           .hasValue("the API server returned " + status + ": " + message + hint);
@@ -324,7 +325,7 @@ class WriteRetryTest {
   void aChangeOfThePvcShortensTheBackoffOfA403Only(int status, long delay) {
     // The last failure starts a backoff of 8 seconds.
     for (long second : new long[] {0, 1, 3, 7}) {
-      respond(fixture.planAt(second, degraded("Slow")), status, "{\"message\": \"no\"}");
+      respond(fixture.planAt(second, degraded("Slow")), status, STATUS_BODY);
     }
     pvc.incrementVersion();
     assertThat(fixture.planAt(7, degraded("Slow")).lookAgain()).hasValue(ofSeconds(delay));

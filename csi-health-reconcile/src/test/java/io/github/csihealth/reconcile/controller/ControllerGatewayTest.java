@@ -194,7 +194,9 @@ class ControllerGatewayTest {
   void a403ForAUserWithoutCredentialsIsNoVerdict(String user) {
     fixture.options.explicitHealth(true);
     fixture.restart();
-    String status = "{\"message\": \"User \\\"%s\\\" cannot patch resource\"}".formatted(user);
+    String status =
+        "{\"kind\": \"Status\", \"message\": \"User \\\"%s\\\" cannot patch resource\"}"
+            .formatted(user);
     fixture.respondTo(PATCHES, new ApiAnswer(403, Map.of(), status));
     fixture.report("data", VolumeHealthReport.HEALTHY);
     fixture.runNow();
@@ -327,16 +329,17 @@ class ControllerGatewayTest {
       textBlock =
           """
           # status | body | attempts
-          200 | {"metadata": {}}  | 2
-          403 | <html>            | 2
-          403 | {}                | 2
-          401 | {"message": "no"} | 2
-          408 | {"message": "no"} | 2
-          409 | {"message": "no"} | 2
-          410 | {"message": "no"} | 2
-          429 | {"message": "no"} | 2
-          403 | {"message": "no"} | 1
-          200 | {"items": []}     | 1
+          200 | {"metadata": {}}   | 2
+          403 | <html>             | 2
+          403 | {}                 | 2
+          403 | {"message": "no"}  | 2
+          401 | {"kind": "Status"} | 2
+          408 | {"kind": "Status"} | 2
+          409 | {"kind": "Status"} | 2
+          410 | {"kind": "Status"} | 2
+          429 | {"kind": "Status"} | 2
+          403 | {"kind": "Status"} | 1
+          200 | {"items": []}      | 1
           """)
   void onlyAListOrARejectionInAStatusEndsTheAttemptsToListEvents(
       int status, String body, int attempts) {

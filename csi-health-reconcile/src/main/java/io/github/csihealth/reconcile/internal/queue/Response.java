@@ -170,12 +170,11 @@ public record Response(int status, Map<String, List<String>> headers, String bod
   }
 
   /**
-   * Whether the body is the {@code Status} in which the API server explains an error. Mocks send
-   * only some of its fields, so one of them is enough.
+   * Whether the body is the {@code Status} in which the API server explains an error. Only its
+   * {@code kind} shows that, because the JSON of gateways has fields such as {@code message} too.
    */
   public boolean hasStatusObject() {
-    JsonNode json = json();
-    return isStatus(json) || json.has("message") || json.has("reason") || json.has("details");
+    return isStatus(json());
   }
 
   /** Whether the status code is that of a rejected request, whoever has sent it. */
@@ -210,9 +209,9 @@ public record Response(int status, Map<String, List<String>> headers, String bod
    * eviction of a pod with two budgets.
    */
   public boolean isOutage() {
-    // A 429 in plain text is from API Priority and Fairness. One in JSON may be an eviction that a
+    // A 429 in plain text is from API Priority and Fairness. A Status may be an eviction that a
     // PodDisruptionBudget blocks, which is no outage.
-    boolean isThrottled = status == 429 && !retryAfter().isZero() && !json().isObject();
+    boolean isThrottled = status == 429 && !retryAfter().isZero() && !hasStatusObject();
     if (OUTAGES.contains(status) || isThrottled || isUnauthenticated() || isWebPage()) {
       return true;
     }

@@ -44,7 +44,7 @@ class ResponseTest {
           403 | <html>              | true
           404 | no route            | true
           500 | {'kind': 'Status'}  | false
-          404 | {'reason': 'Gone'}  | false
+          404 | {'reason': 'Gone'}  | true
           403 | denied              | false
           429 | slow down           | false
           """)
@@ -56,6 +56,7 @@ class ResponseTest {
   void throttlingIsAnOutageButABlockedEvictionIsNot() {
     var retryAfter = Map.of("Retry-After", List.of("1"));
     assertThat(new Response(429, retryAfter, "Too many requests").isOutage()).isTrue();
+    assertThat(new Response(429, retryAfter, "{\"message\": \"wait\"}").isOutage()).isTrue();
     assertThat(new Response(429, retryAfter, "{\"kind\": \"Status\"}").isOutage()).isFalse();
   }
 
