@@ -143,6 +143,61 @@ class ForgedAnnotationTest {
     assertThat(fixture.healthInSnapshot("data")).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anUnknownReportRemovesAForgery(boolean annotates) {
+    start(annotates);
+    forgeDataLoss();
+    fixture.reportAndSettle("data", UNKNOWN);
+    assertThat(fixture.api.claim("data").healthByPlace()).isEmpty();
+
+    forgeDataLoss(); // This time, the check is unknown already.
+    fixture.reportAndSettle("data", UNKNOWN);
+    assertThat(fixture.api.claim("data").healthByPlace()).isEmpty();
+    assertThat(fixture.eventMessages("data")).singleElement().asString().doesNotContain("Lost");
+  }
+
+  @Test
+  void aForgeryThatMayNotBeRemovedDoesNotTurnAnUnknownReportIntoHealthy() {
+    fixture.options.explicitHealth(true);
+    fixture.restart();
+    fixture.forbidAnnotations("");
+    forgeDataLoss();
+
+    fixture.reportAndSettle("data", UNKNOWN);
+
+    assertThat(fixture.sent(PATCHES))
+        .isNotEmpty()
+        .noneMatch(sent -> sent.request().body().contains("Healthy"));
+  }
+
+  @Test
+  void withoutTheFeatureGateAnUnknownReportKeepsTheFaultOfAnotherWriter() {
+    fixture.api.disableGate();
+    start(/* annotates= */ true);
+    fixture.reportAndSettle("data", SLOW, HEALTHY, UNKNOWN);
+
+    forgeDataLoss();
+    fixture.reportAndSettle("data", UNKNOWN);
+
+    assertThat(reasonsIn(ANNOTATION)).containsExactly("Lost");
+  }
+
+  /** The other writer may be the monitor of the node to which the volume has moved. */
+  @Test
+  void aVolumeThatIsMissingHereKeepsTheFaultOfAnotherWriter() {
+    fixture.api.disableGate();
+    fixture.options.missingVolumeCondition(false);
+    start(/* annotates= */ true);
+    reportMissing();
+
+    forgeDataLoss();
+    fixture.touch("data");
+    reportMissing();
+
+    assertThat(reasonsIn(ANNOTATION)).containsExactly("Lost");
+  }
+
   @Test
   void aForgeryThatIsTakenBackIsNotRestored() {
     start(/* annotates= */ true);

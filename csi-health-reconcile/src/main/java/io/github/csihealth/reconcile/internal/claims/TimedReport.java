@@ -15,17 +15,24 @@ import java.time.Instant;
  *     older stored transition time is then replaced, even if the conditions are the same
  * @param hasUnverifiedConditions whether some of its conditions come from the PVC's annotation
  *     instead of the driver
+ * @param isStandIn whether it only lists the conditions to store, in place of a report that is
+ *     unknown. Without conditions, it then does not show that the volume is healthy
  */
 public record TimedReport(
     VolumeHealthReport report,
     Instant since,
     boolean isTransition,
-    boolean hasUnverifiedConditions) {
+    boolean hasUnverifiedConditions,
+    boolean isStandIn) {
 
   /** Returns a report about whose predecessors nothing is known. */
   public static TimedReport of(VolumeHealthReport report, Instant now) {
     return new TimedReport(
-        report, now, /* isTransition= */ false, /* hasUnverifiedConditions= */ false);
+        report,
+        now,
+        /* isTransition= */ false,
+        /* hasUnverifiedConditions= */ false,
+        /* isStandIn= */ false);
   }
 
   boolean isUnknown() {
