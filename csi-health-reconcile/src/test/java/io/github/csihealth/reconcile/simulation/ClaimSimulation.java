@@ -44,6 +44,8 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
 
   private Instant eventsDeletedAt = Instant.EPOCH;
 
+  private boolean hasPolledSinceRestart;
+
   ClaimSimulation(long seed) {
     super(seed, new ClaimControllerFixture(NAMES.toArray(String[]::new)));
     boolean annotates = random.nextBoolean();
@@ -102,8 +104,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
   @Override
   void sourceIsDownForAnHour() {
     fixture.deliver();
-    // After a restart, the snapshot has the health of annotations only once a poll has ended.
-    fixture.controller().confirm(volume -> false, fixture.now(), fixture.now());
+    showAnnotationsInSnapshot();
     var before = Maps.toMap(NAMES, fixture::healthInSnapshot);
     for (int minute = 0; minute < 60; minute += 5) {
       poll(/* responds= */ volume -> false);
@@ -117,12 +118,19 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     }
   }
 
+  /** After a restart, the snapshot has the health of annotations only once a poll has ended. */
+  private void showAnnotationsInSnapshot() {
+    if (!hasPolledSinceRestart) {
+      fixture.controller().confirm(volume -> false, fixture.now(), fixture.now());
+    }
+  }
+
   @Override
   void takeRandomStep() {
     String name = pick(NAMES);
     String scope = pick(ADMISSION_SCOPES);
     switch (random.nextInt(22)) { // The 7 values without a case change the health.
-      case 0 -> logAndRun("restart", fixture::restart);
+      case 0 -> logAndRun("restart", this::restart);
       case 1 -> logAndRun("toggle the watch", fixture::toggleWatch);
       case 2 -> logAndRun("one watch event", fixture::deliverOne);
       case 3 -> logAndRun("strip " + name, () -> fixture.api.stripHealth(name));
@@ -191,6 +199,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
 
   /** One check finds Slow and another fails, so Slow is added and nothing is cleared. */
   private void failOneCheck(String name) {
+    showAnnotationsInSnapshot();
     List<VolumeHealthCondition> before = fixture.healthInSnapshot(name);
     boolean isMonitored = fixture.controller().volumes().contains(name);
     fixture.report(name, VolumeHealthReport.combine(List.of(SLOW, UNRECOGNIZED)));
@@ -216,6 +225,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     fixture.controller().report(reports, fixture.now());
     reports.keySet().forEach(name -> reportedAt.put(name, fixture.now()));
     fixture.controller().confirm(responding::contains, fixture.now(), fixture.now());
+    hasPolledSinceRestart = true;
   }
 
   private void pollForMinutes(int minutes) {
@@ -278,6 +288,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
   @Override
   void restart() {
     fixture.restart();
+    hasPolledSinceRestart = false;
   }
 
   @Override
