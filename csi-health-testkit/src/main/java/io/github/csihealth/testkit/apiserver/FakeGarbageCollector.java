@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.apiserver;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.TreeMultimap;
@@ -14,9 +15,10 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Deletes the objects of a {@link FakeCluster} whose owners have all been deleted, and the contents
- * of a deleted Namespace. Fixtures often name an owner that never existed, so unlike Kubernetes, it
- * acts only on a deletion that it has observed. The server's lock guards this class.
+ * Deletes the objects of a {@link FakeCluster} that have lost all their owners, and the contents of
+ * a deleted Namespace. An owner is lost if it has been deleted, or if Kubernetes would look for it
+ * in the wrong place. Fixtures often name an owner that never existed, so unlike in Kubernetes,
+ * such an owner counts as present. The server's lock guards this class.
  */
 final class FakeGarbageCollector {
   private final ObjectStore store;
@@ -25,7 +27,13 @@ final class FakeGarbageCollector {
   private final SetMultimap<String, ObjectKey> dependentsByOwnerUid = TreeMultimap.create();
   private final Map<String, ObjectKey> deletedByUid = new HashMap<>();
 
-  /** The dependents that have changed, or have lost an owner, since the last {@link #sync}. */
+  /** The objects that exist. A fixture can give several objects the same UID. */
+  private final SetMultimap<String, ObjectKey> existingByUid = TreeMultimap.create();
+
+  /**
+   * The dependents that have changed, or whose owners have come or gone, since the last {@link
+   * #sync}.
+   */
   private final NavigableSet<ObjectKey> candidates = new TreeSet<>();
 
   /** The objects that were in a Namespace when it was deleted, and that still exist. */
@@ -45,10 +53,14 @@ final class FakeGarbageCollector {
     String uid = Json.metadata(change.after(), "uid");
     if (change.isDeletion()) {
       deletedByUid.put(uid, key);
+      existingByUid.remove(uid, key);
       withoutNamespace.remove(key);
       candidates.addAll(dependentsByOwnerUid.get(uid));
     } else {
       deletedByUid.remove(uid); // A fixture can create an object again with the same UID.
+      if (existingByUid.put(uid, key)) {
+        candidates.addAll(dependentsByOwnerUid.get(uid));
+      }
       Owners.uidsOf(change.after()).forEach(owner -> dependentsByOwnerUid.put(owner, key));
       if (hasLostAllOwners(key, change.after())) {
         candidates.add(key);
@@ -78,13 +90,34 @@ final class FakeGarbageCollector {
   }
 
   private boolean hasLostAllOwners(ObjectKey dependent, ObjectNode object) {
-    List<String> owners = Owners.uidsOf(object);
-    return !owners.isEmpty() && owners.stream().allMatch(uid -> isLostBy(dependent, uid));
+    List<JsonNode> owners = Owners.of(object);
+    return !owners.isEmpty() && owners.stream().allMatch(owner -> isLostBy(dependent, owner));
+  }
+
+  private boolean isLostBy(ObjectKey dependent, JsonNode reference) {
+    String uid = reference.path("uid").asText();
+    ObjectKey deleted = deletedByUid.get(uid);
+    if (deleted != null) {
+      return canOwn(deleted, dependent);
+    }
+    List<ObjectKey> owners =
+        existingByUid.get(uid).stream()
+            .filter(owner -> owner.type().kind().equals(reference.path("kind").asText()))
+            .filter(owner -> canOwn(owner, dependent))
+            .toList();
+    return !owners.isEmpty()
+        && owners.stream().noneMatch(owner -> isFoundBy(dependent, reference, owner));
   }
 
   /** Kubernetes never collects a cluster-scoped object, such as a PV, for a namespaced owner. */
-  private boolean isLostBy(ObjectKey dependent, String ownerUid) {
-    ObjectKey owner = deletedByUid.get(ownerUid);
-    return owner != null && (dependent.type().namespaced() || !owner.type().namespaced());
+  private static boolean canOwn(ObjectKey owner, ObjectKey dependent) {
+    return dependent.type().namespaced() || !owner.type().namespaced();
+  }
+
+  /** Kubernetes looks up an owner by the reference's name, in the namespace of the dependent. */
+  private static boolean isFoundBy(ObjectKey dependent, JsonNode reference, ObjectKey owner) {
+    boolean isInScope =
+        !owner.type().namespaced() || owner.namespace().equals(dependent.namespace());
+    return isInScope && owner.name().equals(reference.path("name").asText());
   }
 }

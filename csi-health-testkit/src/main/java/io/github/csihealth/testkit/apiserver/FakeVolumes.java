@@ -44,6 +44,9 @@ final class FakeVolumes {
   /** The PVCs that were removed since the last {@link #sync}. Any PV may have referred to them. */
   private final List<ObjectNode> removedClaims = new ArrayList<>();
 
+  /** The UIDs of all PVCs that have ever been removed. */
+  private final Set<String> removedClaimUids = new HashSet<>();
+
   /** The names of all PVs that have ever existed. */
   private final Set<String> knownVolumes = new HashSet<>();
 
@@ -96,6 +99,7 @@ final class FakeVolumes {
       pendingClaims.remove(change.key());
       if (change.isDeletion()) {
         removedClaims.add(change.after());
+        removedClaimUids.add(Json.metadata(change.after(), "uid"));
         if (isBound(change.after()) && !knownVolumes.contains(volumeNameOf(change.after()))) {
           claimWithoutVolume = change.after();
         }
@@ -184,9 +188,8 @@ final class FakeVolumes {
 
   /** Releases a PV whose PVC is gone, and destroys a Released PV if its policy is Delete. */
   private void reclaim(ObjectNode volume) {
-    String phase = volume.at("/status/phase").asText();
-    boolean isReleased = phase.equals("Released");
-    if (phase.equals("Bound") && hasLostItsClaim(volume)) {
+    boolean isReleased = volume.at("/status/phase").asText().equals("Released");
+    if (!isReleased && hasLostItsClaim(volume)) {
       objects.patch(VOLUMES, volume, "status", Map.of("phase", "Released"));
       isReleased = true;
     }
@@ -198,11 +201,17 @@ final class FakeVolumes {
   }
 
   /**
-   * Whether the PVC in the PV's {@code claimRef} has been deleted, or recreated with another UID.
+   * Whether no PVC has the name and the UID in the PV's {@code claimRef}. The PV need not be Bound:
+   * a new PV that was copied from an old one is Pending.
    */
   private boolean hasLostItsClaim(ObjectNode volume) {
     JsonNode reference = volume.at("/spec/claimRef");
     if (!reference.has("uid")) {
+      return false;
+    }
+    // Only a fixture creates a PV without a phase, and it may create the PVC afterwards.
+    boolean hasPhase = volume.path("status").has("phase");
+    if (!hasPhase && !removedClaimUids.contains(reference.path("uid").asText())) {
       return false;
     }
     Optional<JsonNode> claim =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.internal.VolumeObjects;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
@@ -389,5 +390,115 @@ class DestroyedVolumesTest {
     });
 
     assertThat(destroyed()).containsExactly("data");
+  }
+
+  /** The PVC shop/data refers to the ConfigMap "a", whose UID is "a" too. */
+  @ParameterizedTest
+  @CsvSource({
+    // the object with the UID "a": kind, namespace, name; destroyed volumes
+    "ConfigMap, shop, a, 0",
+    "ConfigMap, operators, a, 1",
+    "ConfigMap, shop, other, 1",
+    "Secret, operators, a, 0"
+  })
+  void anOwnerMustHaveItsNameInTheNamespaceOfThePvc(
+      String kind, String namespace, String name, int count) {
+    server.boundClaim("shop", "data", FakeCluster.DRIVER, "vol-1");
+    server.create(
+        json(
+            "{'kind': '%s', 'metadata': {'namespace': '%s', 'name': '%s', 'uid': 'a'}}",
+            kind, namespace, name));
+
+    setOwners(CLAIMS, "data", "a");
+
+    assertThat(destroyed()).hasSize(count);
+  }
+
+  @Test
+  void anOwnerInAnotherNamespaceIsIgnoredBesideAValidOne() {
+    server.boundClaim("shop", "data", FakeCluster.DRIVER, "vol-1");
+    server.boundClaim("shop", "shared", FakeCluster.DRIVER, "vol-2");
+    createConfigMap("local");
+    setOwners(CLAIMS, "data", "foreign");
+    setOwners(CLAIMS, "shared", "foreign", "local");
+
+    server.create(
+        json(
+            "{'kind': 'ConfigMap', 'metadata': {'namespace': 'operators', 'name': 'foreign', 'uid': 'foreign'}}"));
+    assertThat(destroyed()).containsExactly("data");
+
+    server.delete("configmaps", "shop", "local");
+    assertThat(destroyed()).containsExactly("data", "shared");
+  }
+
+  @Test
+  void aClusterScopedOwnerIsValidInEachNamespace() {
+    server.boundClaim("shop", "data", FakeCluster.DRIVER, "vol-1");
+    server.create(json("{'kind': 'Node', 'metadata': {'name': 'a', 'uid': 'a'}}"));
+    server.patch(
+        CLAIMS,
+        "shop",
+        "data",
+        json(
+            "{'metadata': {'ownerReferences': [{'apiVersion': 'v1', 'kind': 'Node', 'name': 'a', 'uid': 'a'}]}}"));
+    assertThat(destroyed()).isEmpty();
+
+    server.delete("nodes", "", "a");
+    assertThat(destroyed()).containsExactly("data");
+  }
+
+  /** Returns a PV without a phase, whose {@code claimRef} names the PVC shop/data. */
+  private static ObjectNode volumeFor(String claimUid, String policy) {
+    ObjectNode volume =
+        new VolumeObjects("shop", "data", claimUid)
+            .volume("copy", FakeCluster.DRIVER, "vol-1", "Bound");
+    volume.withObject("/spec").put("persistentVolumeReclaimPolicy", policy);
+    volume.remove("status");
+    return volume;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // created by a client, policy, the claimRef keeps its UID; destroyed volumes
+    "true, Delete, true, 1",
+    "false, Delete, true, 1",
+    "true, Retain, true, 0",
+    "true, Delete, false, 0"
+  })
+  void aCopyOfAPvIsReclaimedIfItHasTheUidOfADeletedPvc(
+      boolean isFromClient, String policy, boolean keepsUid, int count) {
+    BoundClaim original = server.boundClaim("shop", "data", FakeCluster.DRIVER, "vol-1");
+    server.patch(
+        "persistentvolumes",
+        "",
+        original.volumeName(),
+        json("{'spec': {'persistentVolumeReclaimPolicy': 'Retain'}}"));
+    rest.delete(Rest.CLAIMS + "/data");
+    ObjectNode copy = volumeFor(original.claimUid(), policy);
+    if (!keepsUid) {
+      copy.withObject("/spec/claimRef").remove("uid");
+    }
+
+    if (isFromClient) {
+      assertThat(rest.post("/api/v1/persistentvolumes", copy.toString()).code()).isEqualTo(201);
+    } else {
+      server.create(copy.toString());
+    }
+
+    assertThat(destroyed()).hasSize(count);
+  }
+
+  @Test
+  void aPvThatAClientRestoresWithAnUnknownUidIsReclaimed() {
+    rest.post("/api/v1/persistentvolumes", volumeFor("from-a-backup", "Delete").toString());
+
+    assertThat(destroyed()).containsExactly("data");
+  }
+
+  @Test
+  void aFixtureMayCreateAPvWithoutAPhaseBeforeItsPvc() {
+    server.create(volumeFor("uid-1", "Delete").toString());
+
+    assertThat(destroyed()).isEmpty();
   }
 }
