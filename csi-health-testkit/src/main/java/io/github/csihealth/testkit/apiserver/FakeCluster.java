@@ -234,11 +234,13 @@ public final class FakeCluster implements AutoCloseable {
    *
    * <p>As in Kubernetes, each PVC then gets a finalizer, which keeps a deleted PVC Terminating
    * while a scheduled pod uses it. Once the PVC is gone, its PV becomes Released and is {@linkplain
-   * #destroyedVolumes destroyed}, unless you have changed its reclaim policy from Delete.
+   * #destroyedVolumes destroyed}, unless you have changed its reclaim policy from Delete. The same
+   * happens to a new PV whose {@code claimRef} has the UID of a PVC that no longer exists.
    *
    * <p>This method also enables garbage collection. An object is deleted once the cluster has seen
-   * the deletion of all its owners, or of its Namespace. An owner that never existed counts as
-   * present.
+   * the deletion of all its owners, or of its Namespace. As in Kubernetes, an owner in another
+   * namespace, or with another name than the reference has, counts as deleted. An owner that never
+   * existed counts as present.
    */
   public FakeCluster bindNewClaims() {
     enabledControllers.put(Controller.GARBAGE_COLLECTOR, garbageCollector::sync);
@@ -317,13 +319,21 @@ public final class FakeCluster implements AutoCloseable {
    * Enables the StatefulSet controller, which creates and deletes pods to match the replica count,
    * and creates their PVCs. It handles all replicas at once, unless a StatefulSet sets {@code
    * podManagementPolicy: OrderedReady}: then it creates a pod only while those before it are Ready.
+   * It does not recreate a pod while one of the pod's PVCs is Terminating.
    *
    * <p>It follows the {@code persistentVolumeClaimRetentionPolicy}, and enables garbage collection
    * as {@link #bindNewClaims} does.
    */
   public FakeCluster runStatefulSets() {
     enabledControllers.put(Controller.GARBAGE_COLLECTOR, garbageCollector::sync);
-    return enable(Controller.STATEFUL_SETS, new FakeStatefulSets(server)::sync);
+    var statefulSets = new FakeStatefulSets(server);
+    return enable(
+        Controller.STATEFUL_SETS,
+        () -> {
+          // Release unused PVCs first, so that one round recreates both a PVC and its pod.
+          runIfEnabled(Controller.CLAIM_PROTECTION);
+          statefulSets.sync();
+        });
   }
 
   /**

@@ -8,12 +8,14 @@ import static io.github.csihealth.testkit.apiserver.FakeObjects.PODS;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.STATEFUL_SETS;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.Owners;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** The StatefulSet controller of a {@link FakeCluster}. */
@@ -98,7 +100,7 @@ final class FakeStatefulSets {
   }
 
   private boolean isReady(String namespace, String name) {
-    JsonNode pod = objects.get(PODS, namespace, name).orElseThrow();
+    JsonNode pod = objects.get(PODS, namespace, name).orElse(MissingNode.getInstance());
     for (JsonNode condition : pod.at("/status/conditions")) {
       if (condition.path("type").asText().equals("Ready")) {
         return condition.path("status").asText().equals("True") && !FakeObjects.isTerminating(pod);
@@ -107,12 +109,16 @@ final class FakeStatefulSets {
     return false;
   }
 
-  /** Creates the pod of a replica and its PVCs, each only if it does not exist. */
+  /**
+   * Creates the pod of a replica and its PVCs, each only if it does not exist. As in Kubernetes,
+   * the pod is not created while one of its PVCs is Terminating.
+   */
   private void createReplicaIfMissing(ObjectNode set, String name) {
     String namespace = Json.metadata(set, "namespace");
     ObjectNode pod = fromTemplate(set.at("/spec/template"), "Pod", namespace, name);
     objectAt(pod, "/metadata/labels").put("statefulset.kubernetes.io/pod-name", name);
     arrayAt(pod, "/metadata/ownerReferences").add(Owners.referenceTo(set));
+    boolean hasTerminatingClaim = false;
     for (JsonNode template : set.at("/spec/volumeClaimTemplates")) {
       String claim = Json.metadata(template, "name") + "-" + name;
       arrayAt(pod, "/spec/volumes")
@@ -120,12 +126,15 @@ final class FakeStatefulSets {
           .put("name", Json.metadata(template, "name"))
           .putObject("persistentVolumeClaim")
           .put("claimName", claim);
-      if (server.get(CLAIMS, namespace, claim).isEmpty()) {
+      Optional<JsonNode> existing = objects.get(CLAIMS, namespace, claim);
+      if (existing.isEmpty()) {
         server.create(
             Json.write(fromTemplate(template, "PersistentVolumeClaim", namespace, claim)));
+      } else if (FakeObjects.isTerminating(existing.get())) {
+        hasTerminatingClaim = true;
       }
     }
-    if (server.get(PODS, namespace, name).isEmpty()) {
+    if (!hasTerminatingClaim && server.get(PODS, namespace, name).isEmpty()) {
       server.create(Json.write(pod));
     }
   }
