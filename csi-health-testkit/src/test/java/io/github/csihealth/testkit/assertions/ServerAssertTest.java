@@ -207,4 +207,23 @@ class ServerAssertTest {
     assertThat(Thread.interrupted()).isTrue();
     assertThat(calls).hasValue(1);
   }
+
+  @Test
+  void eventuallyRejectsAnAssertionThatCannotWait() {
+    assertThatThrownBy(() -> assertThat(server).eventually().hasDeletedNothing())
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContainingAll("eventually().hasDeletedNothing()", "hasEvent");
+    assertThatThrownBy(() -> assertThat(server).eventually().hasNoEvent("shop", "db", "Replacing"))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("eventually().hasNoEvent()");
+  }
+
+  @Test
+  void anAbsenceMayBeAssertedAfterAWait() {
+    assertThat(server)
+        .eventually()
+        .matches(trueOnlyInSecondCall())
+        .hasDeletedNothing()
+        .hasNoEvent("shop", "db", "Replacing");
+  }
 }
