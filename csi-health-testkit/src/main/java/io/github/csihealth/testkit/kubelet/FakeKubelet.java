@@ -36,12 +36,12 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>By default, the kubelet uses the system {@linkplain #withClock clock}, gives each RPC a
- * {@linkplain #withTimeout timeout} of two minutes, and sends no {@linkplain #withPaths paths}.
- * Without paths, {@code MountHealth} has nothing to check, and reports every volume as healthy.
+ * {@linkplain #withTimeout timeout} of two minutes, and sends only a staging path that does not
+ * exist, as a real kubelet does after a failed mount. To test a driver that checks its mounts, pass
+ * their paths to {@link #withPaths}.
  *
- * <p>It runs no containers and mounts nothing, but assumes that the volumes are mounted. Unlike a
- * real kubelet v1.38, it polls sequentially, stores healthy conditions without a message, and
- * registers drivers only in {@code spec.drivers}.
+ * <p>It runs no containers and mounts nothing. Unlike a real kubelet v1.38, it polls sequentially,
+ * stores healthy conditions without a message, and registers drivers only in {@code spec.drivers}.
  *
  * <p>It has no background threads. Call {@link #poll} once for each minute that passes in your
  * test. This class is thread-safe: {@code poll} and {@link #deregisterDriver} run on the calling
@@ -150,7 +150,7 @@ public final class FakeKubelet {
   private static FakeKubelet withDefaults(
       String node, Channel driver, ApiServer server, @Nullable InMemoryApiServer inMemory) {
     return new FakeKubelet(
-        node, driver, server, inMemory, CSI_TIMEOUT, InstantSource.system(), VolumePaths.NONE);
+        node, driver, server, inMemory, CSI_TIMEOUT, InstantSource.system(), VolumePaths.UNMOUNTED);
   }
 
   /**
@@ -170,8 +170,8 @@ public final class FakeKubelet {
   }
 
   /**
-   * Returns a new kubelet that sends paths in its NodeGetVolumeHealth requests. It keeps this
-   * kubelet's other settings, but no state from earlier polls.
+   * Returns a new kubelet that sends the given paths in its NodeGetVolumeHealth requests. It keeps
+   * this kubelet's other settings, but no state from earlier polls.
    *
    * <p>The kubelet calls the functions for each request and makes their results absolute, except
    * that it omits an empty path. It creates no directories, so you can also test a missing one.

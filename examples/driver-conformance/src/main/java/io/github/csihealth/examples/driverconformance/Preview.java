@@ -20,6 +20,7 @@ import io.github.csihealth.reconcile.Plan;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.kubelet.FakeKubelet;
 import io.github.csihealth.testkit.kubelet.FakeKubelet.Problem;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,6 +40,12 @@ final class Preview implements AutoCloseable {
   /** The namespace argument for an object that has no namespace. */
   private static final String CLUSTER_SCOPED = "";
 
+  /**
+   * The path that a request omits. The volumes are mounted at paths that the preview does not know,
+   * and the driver could report a made-up path as a fault.
+   */
+  private static final Path NO_PATH = Path.of("");
+
   private final InMemoryApiServer server;
   private final Map<String, String> claimsByVolume = new LinkedHashMap<>();
   private final DriverProbe.Driver driver;
@@ -55,7 +62,10 @@ final class Preview implements AutoCloseable {
       KubernetesVersion version) {
     this.driver = driver;
     server = InMemoryApiServer.start(version);
-    kubelet = FakeKubelet.of(NODE, channel.channel(), server).withTimeout(timeout);
+    kubelet =
+        FakeKubelet.of(NODE, channel.channel(), server)
+            .withTimeout(timeout)
+            .withPaths((pod, id) -> NO_PATH, id -> NO_PATH);
     poller =
         HealthPoller.on(channel.channel(), timeout)
             .withSecrets(volume -> secrets)

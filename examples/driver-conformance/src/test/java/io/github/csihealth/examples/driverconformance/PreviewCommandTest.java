@@ -252,4 +252,15 @@ class PreviewCommandTest {
     assertThat(console.run("preview", endpoint, "--secrets=" + secrets)).isZero();
     assertThat(console.out()).contains("wrong ***").doesNotContain("Zq8x", ESCAPE, "\nforged");
   }
+
+  @Test
+  void theDriverGetsNoMadeUpPaths() {
+    driver.healthy("vol-1");
+
+    assertThat(console.run("preview", endpoint, "vol-1")).isZero();
+
+    assertThat(driver.requests(CsiMethods.NODE_GET_VOLUME_HEALTH))
+        .extracting(request -> request.getVolumePublishPath() + request.getStagingTargetPath())
+        .containsExactly("");
+  }
 }
