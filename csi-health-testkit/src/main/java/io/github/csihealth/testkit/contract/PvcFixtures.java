@@ -59,11 +59,18 @@ final class PvcFixtures {
       claims.addOrReplace(
           "pending",
           original.handle(),
-          claim -> claim.create(original.volumeName(), "Pending", ABSENT));
+          claim -> {
+            claim.markUnmonitored(
+                "it is Pending, and the PV that it names is bound to another PVC");
+            claim.create(original.volumeName(), "Pending", ABSENT);
+          });
       claims.addOrReplace(
           "of-another-driver",
           original.handle(),
-          claim -> claim.createBound("other." + driver, ABSENT));
+          claim -> {
+            claim.markUnmonitored("its PV belongs to another driver");
+            claim.createBound("other." + driver, ABSENT);
+          });
     });
   }
 
@@ -76,7 +83,8 @@ final class PvcFixtures {
           former.name(),
           former.handle(),
           restored -> {
-            restored.serve(report); // The PVC must not get this health.
+            restored.serve(report);
+            restored.markUnmonitored("its PV is bound to another UID");
             restored.create(former.volumeName(), "Bound", ABSENT);
           });
     });

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A PVC of a history. It sets what the driver reports for its volume, and checks what the
@@ -34,6 +35,9 @@ final class TestClaim {
 
   /** What the driver reports. It differs from the expected conditions only after {@link #serve}. */
   private List<VolumeHealthCondition> served = List.of();
+
+  /** Why the PVC must not get the health of its volume handle; null if it must. */
+  private @Nullable String whyUnmonitored;
 
   private int capacityInGi = 1;
 
@@ -108,6 +112,11 @@ final class TestClaim {
   synchronized void serve(List<VolumeHealthCondition> conditions) {
     served = conditions;
     environment.backend().setHealth(handle(), conditions);
+  }
+
+  /** Sets the reason that a failure gives if this PVC stores the health of its volume handle. */
+  synchronized void markUnmonitored(String reason) {
+    whyUnmonitored = reason;
   }
 
   /** See {@link ExpectedHealth#tolerate}. */
@@ -234,6 +243,10 @@ final class TestClaim {
   }
 
   private String describeDifference(VolumeHealthStatus stored) {
+    if (whyUnmonitored != null) {
+      return "PVC %s/%s stores %s, but must have no conditions, because %s"
+          .formatted(objects.namespace(), name(), stored.conditions(), whyUnmonitored);
+    }
     // An unrecognized status has a made-up text, so print it as Unknown.
     List<VolumeHealthCondition> printed =
         served.stream()

@@ -29,6 +29,8 @@ class FailureAdviceTest {
   @CsvSource({
     // bug, advice
     "JOINS_BOUND_PVS_BY_NAME, Compare the PV's spec.claimRef.uid",
+    "JOINS_BY_VOLUME_NAME, 'but must have no conditions, because its PV is bound to another UID'",
+    "IGNORES_DRIVER, because its PV belongs to another driver",
     "CONFIRMS_AN_ABSENCE_BY_NOT_FOUND, After a failed call",
     "USES_PARTIAL_LIST_OF_A_RETRY, After a failed call",
     "CLEARS_AT_ONCE, only after a second list",
