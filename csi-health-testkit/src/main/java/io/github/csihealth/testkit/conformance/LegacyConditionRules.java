@@ -23,7 +23,7 @@ record LegacyConditionRules(LegacyCall call) {
         call.rule(
                 "reports a healthy volume as normal",
                 ABNORMAL,
-                trial -> requireNormal(trial, call.takeVolume(trial)))
+                trial -> requireNormal(assumeValidCondition(trial, call.takeVolume(trial))))
             .optional());
     if (call != NODE) { // A fault may be visible only to the controller.
       rules.add(call.rule("reports a fault as abnormal", ABNORMAL, this::reportsAFault));
@@ -63,6 +63,7 @@ record LegacyConditionRules(LegacyCall call) {
     if (injectAndSeeIfReportedBy(NODE, trial)) {
       throw seenOnlyBy(NODE);
     }
+    trial.suspectCache();
     throw failed("the volume has a fault, but is reported as normal");
   }
 
@@ -88,7 +89,11 @@ record LegacyConditionRules(LegacyCall call) {
     TrialFaults.Fault fault = call.degrade(trial, volumeId);
     assumeAbnormal(trial, volumeId);
     fault.end();
-    requireNormal(trial, volumeId);
+    LegacyCondition condition = assumeValidCondition(trial, volumeId);
+    if (condition.abnormal()) {
+      trial.suspectCache();
+    }
+    requireNormal(condition);
   }
 
   private void hasShortMessages(Trial trial) throws Exception {
@@ -103,8 +108,7 @@ record LegacyConditionRules(LegacyCall call) {
     }
   }
 
-  private void requireNormal(Trial trial, String volumeId) throws RuleEndedException {
-    LegacyCondition condition = assumeValidCondition(trial, volumeId);
+  private static void requireNormal(LegacyCondition condition) throws RuleEndedException {
     if (condition.abnormal()) {
       throw failed(
           "the volume has no fault, but is reported as abnormal: "
@@ -145,6 +149,7 @@ record LegacyConditionRules(LegacyCall call) {
         return seenOnlyBy(other);
       }
     }
+    trial.suspectCache();
     return seenByNoRpc();
   }
 

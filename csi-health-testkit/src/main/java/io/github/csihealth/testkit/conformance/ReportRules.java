@@ -101,6 +101,7 @@ final class ReportRules {
     if (isHealthy(trial.health().readReports(call, volumeId))) {
       // Later rules that poll this RPC would wait for a fault in vain, so let them fail quickly.
       trial.stopWaitingFor(new CurrentView(call));
+      trial.suspectCache();
       throw failed("it reports no condition after a fault was injected; at least one is expected");
     }
   }
@@ -110,7 +111,11 @@ final class ReportRules {
     TrialFaults.Fault fault = trial.faults().degrade(call, volumeId);
     assumeFaultIsReported(trial, volumeId); // Otherwise, a recovery would prove nothing.
     fault.end();
-    requireHealthy(trial.health().readReports(call, volumeId), "the fault has ended");
+    List<Report> reports = trial.health().readReports(call, volumeId);
+    if (!isHealthy(reports)) {
+      trial.suspectCache();
+    }
+    requireHealthy(reports, "the fault has ended");
   }
 
   private void reportsWhatKubernetesCanStore(Trial trial) throws Exception {
@@ -195,6 +200,7 @@ final class ReportRules {
    */
   private RuleEndedException diagnoseMissedFault(Trial trial, String volumeId)
       throws RuleEndedException {
+    trial.suspectCache();
     if (call != HealthCall.NODE) {
       return inconclusive("the fault is not reported");
     }

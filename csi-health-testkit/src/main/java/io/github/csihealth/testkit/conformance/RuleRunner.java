@@ -19,6 +19,9 @@ final class RuleRunner {
       boolean violatesOptionalRule = e.verdict() == Verdict.FAIL && !rule.isRequired();
       verdict = violatesOptionalRule ? Verdict.WARN : e.verdict();
       detail = String.valueOf(e.getMessage());
+      if (verdict.fails(/* failsOnWarning= */ true)) {
+        detail = trial.withCacheHint(detail);
+      }
       if (e.isApplicable()) {
         detail = driver.withMountHint(detail);
       }

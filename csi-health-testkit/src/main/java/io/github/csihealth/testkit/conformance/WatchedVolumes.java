@@ -217,6 +217,10 @@ final class WatchedVolumes {
         matchingPolls = 0;
         pauseBetweenPolls();
       } else {
+        // A cache holds known health, so it does not explain an RPC that keeps failing.
+        if (hasAnyState(polls, state -> state == State.HEALTHY || state == State.FAULTY)) {
+          trial.suspectCache();
+        }
         return mismatch;
       }
       pollStartNanos = time.elapsed(NANOSECONDS);
