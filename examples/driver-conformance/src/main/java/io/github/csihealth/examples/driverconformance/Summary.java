@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The overall result of a conformance run: its last line of output, and its exit code. */
 record Summary(List<RuleResult> results, boolean failsOnWarnings) {
@@ -58,25 +59,44 @@ record Summary(List<RuleResult> results, boolean failsOnWarnings) {
     return String.join(" ", sentences);
   }
 
+  /** Names the stories that no rule has checked, and the options that would enable their rules. */
   private Optional<String> describeUncheckedStories() {
-    boolean lacksDeletion = isUnchecked("KEP-1432 story 1");
-    boolean lacksDataPath = isUnchecked("KEP-1432 story 2");
-    if (lacksDeletion && lacksDataPath) {
-      return Optional.of(
-          "KEP-1432's stories 1 and 2 were not checked: see --inject-deletions and --inject-data-path-cuts.");
+    var numbers = new ArrayList<String>();
+    var unchecked = new ArrayList<RuleResult>();
+    for (String number : List.of("1", "2")) {
+      List<RuleResult> rules =
+          results.stream()
+              .filter(result -> result.source().equals("KEP-1432 story " + number))
+              .toList();
+      if (rules.stream().noneMatch(result -> result.verdict().isChecked())) {
+        numbers.add(number);
+        unchecked.addAll(rules);
+      }
     }
-    if (lacksDeletion) {
-      return Optional.of("KEP-1432's story 1 was not checked: see --inject-deletions.");
+    if (numbers.isEmpty()) {
+      return Optional.empty();
     }
-    if (lacksDataPath) {
-      return Optional.of("KEP-1432's story 2 was not checked: see --inject-data-path-cuts.");
-    }
-    return Optional.empty();
+    String stories =
+        numbers.size() == 1 ? "story " + numbers.getFirst() + " was" : "stories 1 and 2 were";
+    return Optional.of("KEP-1432's %s not checked%s.".formatted(stories, explain(unchecked)));
   }
 
-  private boolean isUnchecked(String source) {
-    return results.stream()
-        .noneMatch(result -> result.source().equals(source) && result.verdict().isChecked());
+  /**
+   * Returns the end of a sentence about unchecked rules. It repeats only options that they advise.
+   */
+  private static String explain(List<RuleResult> unchecked) {
+    List<String> options =
+        Stream.of(FaultCommand.Extra.values())
+            .map(extra -> extra.option)
+            .filter(option -> unchecked.stream().anyMatch(rule -> rule.detail().contains(option)))
+            .toList();
+    if (!options.isEmpty()) {
+      return ": see " + String.join(" and ", options);
+    }
+    if (unchecked.stream().allMatch(rule -> rule.verdict() == Verdict.SKIPPED)) {
+      return ", because the driver lacks the required health RPCs";
+    }
+    return "";
   }
 
   private Outcome outcome() {

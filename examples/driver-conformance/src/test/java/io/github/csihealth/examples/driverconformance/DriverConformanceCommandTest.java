@@ -132,7 +132,7 @@ class DriverConformanceCommandTest {
     assertThat(console.run(endpoint, inject, "--inject-data-path-cuts")).isZero();
     assertThat(console.out())
         .contains("PASS          NodeGetStorageHealth reports STORAGE_UNREACHABLE")
-        .endsWith("story 1 was not checked: see --inject-deletions.\n");
+        .endsWith("story 1 was not checked, because the driver lacks the required health RPCs.\n");
   }
 
   @Test

@@ -46,15 +46,29 @@ class SummaryTest {
 
   @ParameterizedTest
   @CsvSource({
-    "NOT_ENABLED, SKIPPED, stories 1 and 2 were not checked: see --inject-deletions and --inject-data-path-cuts.",
+    "NOT_ENABLED, NOT_ENABLED, stories 1 and 2 were not checked: see --inject-deletions and --inject-data-path-cuts.",
+    "NOT_ENABLED, SKIPPED, stories 1 and 2 were not checked: see --inject-deletions.",
     "NOT_ENABLED, PASS, story 1 was not checked: see --inject-deletions.",
-    "FAIL, INCONCLUSIVE, story 2 was not checked: see --inject-data-path-cuts.",
+    "FAIL, INCONCLUSIVE, story 2 was not checked.",
+    "SKIPPED, SKIPPED, 'stories 1 and 2 were not checked, because the driver lacks the required health RPCs.'",
     "PASS, PASS, 2 passed."
   })
   void uncheckedStoriesAreNamed(Verdict first, Verdict second, String end) {
-    var results = List.of(story(1, first, /* detail= */ ""), story(2, second, /* detail= */ ""));
+    var results =
+        List.of(
+            story(1, first, first == Verdict.NOT_ENABLED ? "add --inject-deletions" : ""),
+            story(2, second, second == Verdict.NOT_ENABLED ? "add --inject-data-path-cuts" : ""));
 
     assertThat(new Summary(results, /* failsOnWarnings= */ false).text()).endsWith(end);
+  }
+
+  @Test
+  void anOptionThatWouldNotHelpIsNotAdvised() {
+    var results =
+        List.of(story(1, Verdict.NOT_ENABLED, "leave out --volume-id"), story(2, Verdict.PASS, ""));
+
+    assertThat(new Summary(results, /* failsOnWarnings= */ false).text())
+        .endsWith("story 1 was not checked.");
   }
 
   @Test
