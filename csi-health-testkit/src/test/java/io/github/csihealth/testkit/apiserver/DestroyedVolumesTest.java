@@ -432,6 +432,16 @@ class DestroyedVolumesTest {
   }
 
   @Test
+  void aPvMayHaveAnOwnerInAnyNamespace() {
+    createConfigMap("a");
+    String volume = server.boundClaim("shop", "data", FakeCluster.DRIVER, "vol-1").volumeName();
+
+    setOwners("persistentvolumes", volume, "a");
+
+    assertThat(destroyed()).isEmpty();
+  }
+
+  @Test
   void aClusterScopedOwnerIsValidInEachNamespace() {
     server.boundClaim("shop", "data", FakeCluster.DRIVER, "vol-1");
     server.create(json("{'kind': 'Node', 'metadata': {'name': 'a', 'uid': 'a'}}"));
