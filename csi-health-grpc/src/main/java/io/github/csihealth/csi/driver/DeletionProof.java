@@ -5,6 +5,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Lists;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -138,7 +139,8 @@ final class DeletionProof {
     }
     lastFound = null;
     List<String> others = created.stream().filter(id -> !isMissing(id)).toList();
-    List<String> scanned = others.stream().filter(foundByLastScan::contains).toList();
+    var scanned = new ArrayList<>(others);
+    scanned.retainAll(foundByLastScan);
     List<String> candidates = scanned.isEmpty() ? others : scanned;
     int partSize = Math.max(1, Math.ceilDiv(candidates.size(), SAMPLE_SIZE));
     for (List<String> part : Lists.partition(candidates, partSize)) {

@@ -169,8 +169,7 @@ final class LatestLookups {
    * Returns whether the health of a volume must come from a lookup. That includes a deleted volume
    * that the scan has, because an inventory can lag.
    */
-  @GuardedBy("this")
-  private boolean needsLookup(String volumeId, Scan scan) {
+  private synchronized boolean needsLookup(String volumeId, Scan scan) {
     if (!scan.created().contains(volumeId)) {
       return false;
     }

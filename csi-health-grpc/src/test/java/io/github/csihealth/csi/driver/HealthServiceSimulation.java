@@ -6,6 +6,7 @@ import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static org.assertj.core.api.Assertions.fail;
 
 import com.google.common.util.concurrent.MoreExecutors;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.csi.HealthPoller;
 import io.github.csihealth.csi.VirtualPollers;
 import io.github.csihealth.csi.driver.SimulatedBackend.LostPages;
@@ -182,6 +183,7 @@ final class HealthServiceSimulation implements AutoCloseable {
     return pick(List.of(LostPages.OMITTED, LostPages.LISTED_AS_UNKNOWN, LostPages.THROWN));
   }
 
+  @CanIgnoreReturnValue
   private List<String> create(int count) {
     var ids = new ArrayList<String>();
     for (int i = 0; i < count; i++) {
@@ -292,6 +294,7 @@ final class HealthServiceSimulation implements AutoCloseable {
   }
 
   /** Polls after a pause, and returns the volumes that got an Event which is no renewal. */
+  @CanIgnoreReturnValue
   private List<String> poll(Duration pause) {
     var early = new ArrayList<String>();
     boolean[] hasPolled = {false};
