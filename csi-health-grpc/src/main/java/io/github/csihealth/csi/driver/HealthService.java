@@ -273,7 +273,8 @@ public final class HealthService {
    * <p>Prefer {@code list} if the backend has an inventory. This source cannot show that a volume
    * is gone, so the service must look up all volumes in turns, and a deletion among 3,000 volumes
    * can go unnoticed for 60 lists. Nor can it show that a deleted volume is back, so each one needs
-   * a lookup for each list. If more than 50 are deleted, some are unknown between their lookups.
+   * a lookup for each list. If more than 50 are deleted, or more than a list has time for, some are
+   * unknown between their lookups.
    *
    * @param source returns the reports of all unhealthy volumes, by the volume ID that {@code
    *     CreateVolume} returned. It must throw if it cannot read all of them

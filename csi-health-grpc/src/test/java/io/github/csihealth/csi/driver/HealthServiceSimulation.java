@@ -67,6 +67,9 @@ final class HealthServiceSimulation implements AutoCloseable {
    */
   private static final int MAX_DELETED_WITH_FAULTS_ONLY = 50;
 
+  /** The same for a slow backend, on which a list has time for only so many of those lookups. */
+  private static final int MAX_DELETED_WITH_SLOW_FAULTS = 8;
+
   private static final Pattern PVC_NAME = Pattern.compile("v\\d{4}");
 
   enum Source {
@@ -200,7 +203,8 @@ final class HealthServiceSimulation implements AutoCloseable {
   private void delete(int count) {
     int deletable = backend.created.size() == 1 ? backend.disks.size() : backend.disks.size() - 1;
     if (source == Source.FAULTS) {
-      deletable = Math.min(deletable, MAX_DELETED_WITH_FAULTS_ONLY - deleted());
+      int max = setup == Setup.SLOW ? MAX_DELETED_WITH_SLOW_FAULTS : MAX_DELETED_WITH_FAULTS_ONLY;
+      deletable = Math.min(deletable, max - deleted());
     }
     for (String id : lastOf(backend.disks.keySet(), Math.clamp(deletable, 0, count))) {
       backend.disks.remove(id);
