@@ -49,7 +49,7 @@ import java.util.regex.Pattern;
  *   <li>Of two or more volumes that exist, none is newly reported as deleted.
  *   <li>Once the backend works, all PVCs are right and fresh within two lists, plus one for every
  *       50 volumes that need a lookup, and stay so.
- *   <li>While nothing changes, no Event is sent but the renewals.
+ *   <li>While nothing changes, no Event is sent but the renewals, and no list is late.
  *   <li>One failed or partial background scan turns no PVC stale.
  * </ul>
  */
@@ -80,7 +80,7 @@ final class HealthServiceSimulation implements AutoCloseable {
 
   enum Setup {
     DEFAULT,
-    /** The backend allows 130 requests for each list. */
+    /** The backend allows 40 requests for each list, or 130 while volumes need a lookup. */
     QUOTA,
     /** Each request takes 1.5 seconds, and the service's timeout exceeds the caller's deadline. */
     SLOW,
@@ -225,29 +225,27 @@ final class HealthServiceSimulation implements AutoCloseable {
     backend.disks.replaceAll((id, report) -> HEALTHY);
   }
 
+  private int volumesThatNeedALookup() {
+    if (source == Source.FAULTS) {
+      return backend.created.size();
+    }
+    long omitted = backend.neverInventoried.stream().filter(backend.disks::containsKey).count();
+    // Only a lookup ends a deletion.
+    long restored = mayBeReportedDeleted.stream().filter(backend.disks::containsKey).count();
+    return deleted() + (int) (omitted + restored);
+  }
+
   private void expectRecovery() {
-    int needLookup =
-        switch (source) {
-          case FAULTS -> backend.created.size();
-          case ALL_VOLUMES, HALF_OF_THE_VOLUMES ->
-              deleted()
-                  + (int)
-                      backend.neverInventoried.stream().filter(backend.disks::containsKey).count()
-                  + restoredButStoredAsDeleted();
-        };
+    int needLookup = volumesThatNeedALookup();
     for (int list = 0; list < 2 + Math.ceilDiv(needLookup, 50); list++) {
       poll(LIST_INTERVAL);
     }
     expectAllRightAndFresh();
     for (int list = 0; list < 6; list++) {
       expectOnlyRenewals(poll(LIST_INTERVAL));
+      verify(!poller.problemCodes().contains(Status.Code.DEADLINE_EXCEEDED), "a list is late");
       expectAllRightAndFresh();
     }
-  }
-
-  /** Only a lookup ends a deletion. */
-  private int restoredButStoredAsDeleted() {
-    return (int) mayBeReportedDeleted.stream().filter(backend.disks::containsKey).count();
   }
 
   private void expectThatOneBadScanIsHarmless() {
@@ -316,7 +314,10 @@ final class HealthServiceSimulation implements AutoCloseable {
   }
 
   private void pollNow() {
-    backend.quota = setup == Setup.QUOTA ? 130 : Integer.MAX_VALUE;
+    backend.quota = Integer.MAX_VALUE;
+    if (setup == Setup.QUOTA) {
+      backend.quota = volumesThatNeedALookup() == 0 ? 40 : 130;
+    }
     if (isThrottling) {
       backend.quota = random.nextInt(60);
     }
