@@ -241,7 +241,10 @@ final class LatestLookups {
       fillGaps(reports, earlierScans);
     }
     unlistedChanges.clear();
-    logUnknown(omitted.stream().map(reports::get).filter(UNKNOWN::equals).count());
+    logOmitted(
+        omitted.stream()
+            .filter(volumeId -> scan.lacks(volumeId) && UNKNOWN.equals(reports.get(volumeId)))
+            .count());
     return reports;
   }
 
@@ -296,7 +299,8 @@ final class LatestLookups {
     }
   }
 
-  private void logUnknown(long count) {
+  /** Logs how many volumes are unknown because a source of all volumes has left them out. */
+  private void logOmitted(long count) {
     if (count == 0) {
       log.clear(ProblemLog.NO_VOLUME);
       return;

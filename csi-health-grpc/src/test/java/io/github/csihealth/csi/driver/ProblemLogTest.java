@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AutoClose;
@@ -66,6 +67,33 @@ class ProblemLogTest {
     }
 
     assertThat(log.lines).singleElement().asString().contains("10 created volumes", "listFaults()");
+  }
+
+  @Test
+  void aSourceOfFaultsIsNotBlamedForOmittingVolumes() {
+    try (var array = new ArrayFixture()) {
+      array.create(2);
+      array.inventory = Map::of;
+      array.failLookups(Status.UNAVAILABLE, _ -> true);
+      array.serve(array.serviceWithRecordsAndFaults());
+      assertThat(array.list()).hasSize(2);
+    }
+
+    assertThat(log.lines).isNotEmpty().noneMatch(line -> line.contains("omits"));
+  }
+
+  @Test
+  void norIsASourceThatHasRestoredVolumes() {
+    try (var array = new ArrayFixture()) {
+      array.create(61);
+      array.disks.keySet().retainAll(Set.of("v0000"));
+      array.serve(array.serviceWithRecords());
+      array.created.forEach(array::get);
+      array.create(61);
+      assertThat(array.listNext()).hasSize(10);
+    }
+
+    assertThat(log.lines).noneMatch(line -> line.contains("omits"));
   }
 
   @Test
