@@ -84,7 +84,7 @@ public final class VendorBenchmark {
         health -> withIds.apply(health).scanInBackground(Duration.ofHours(1)),
         calls);
     isInventoryEmpty = true;
-    timeRpcs("createdVolumes, all omitted", withIds, calls);
+    timeRpcs("and listFaults", health -> withIds.apply(health).listFaults(_ -> scan()), calls);
   }
 
   private void timeRpcs(String name, UnaryOperator<HealthService> options, int calls)
