@@ -40,8 +40,8 @@ public final class ClaimWrite {
   }
 
   /**
-   * Returns the path for the PATCH request, with a leading slash: that of the PVC's status
-   * subresource or, for an annotation, of the PVC itself.
+   * Returns the path for the PATCH request, with a leading slash. It is always that of the PVC's
+   * status subresource, even for an annotation.
    */
   public String path() {
     return request.path();

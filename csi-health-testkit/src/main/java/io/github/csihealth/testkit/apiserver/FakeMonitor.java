@@ -82,11 +82,8 @@ public final class FakeMonitor {
    * What can affect a volume although its PVC and PV have not changed.
    *
    * @param isHealthEnabled whether the CSIVolumeHealth feature gate is enabled
-   * @param mayMoveHealth whether a PVC has health in its status although the feature gate is
-   *     disabled. A controller moves that health to the annotation once the server has dropped the
-   *     faults of enough other PVCs, so it must observe all PVCs that have a fault
    */
-  private record ClusterState(boolean isHealthEnabled, boolean mayMoveHealth, int lostNodes) {}
+  private record ClusterState(boolean isHealthEnabled, int lostNodes) {}
 
   /** The state at the last poll; null before any. Guarded by the server's lock. */
   private @Nullable ClusterState polledState;
@@ -250,7 +247,7 @@ public final class FakeMonitor {
     if (!isRunning) {
       return;
     }
-    ClusterState state = currentState();
+    var state = new ClusterState(server.isVolumeHealthEnabled(), nodes.lostCount());
     if (!state.equals(polledState)) {
       polledState = state;
       scope.get().unsettleAll();
@@ -263,13 +260,7 @@ public final class FakeMonitor {
         var _ = runController(driver);
       }
     }
-    scope.get().settle(this::responseFor, /* keepsFaults= */ state.mayMoveHealth());
-  }
-
-  private ClusterState currentState() {
-    boolean isHealthEnabled = server.isVolumeHealthEnabled();
-    boolean mayMoveHealth = !isHealthEnabled && scope.get().hasHealthInStatus();
-    return new ClusterState(isHealthEnabled, mayMoveHealth, nodes.lostCount());
+    scope.get().settle(this::responseFor);
   }
 
   /** Reports each local volume of a lost node as Inaccessible, whatever the test has set for it. */
@@ -299,7 +290,6 @@ public final class FakeMonitor {
     var controller =
         ClaimHealthController.builder(driver)
             .eventHistory(false)
-            .annotations(true)
             .log((_, _) -> {}) // Each poll has a new controller, which would repeat its lines.
             .rateLimit(Double.POSITIVE_INFINITY, /* burst= */ 1)
             .heartbeat(FakeCluster.MONITOR_NAMESPACE, Duration.ofMinutes(1))

@@ -5,13 +5,11 @@ import static java.util.stream.Collectors.toSet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.HashMultimap;
-import com.google.common.collect.HashMultiset;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.TreeMultiset;
 import io.github.csihealth.model.Claim;
-import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
@@ -68,7 +66,6 @@ final class PollScope implements ObjectIndex {
   private final Map<String, PersistentVolume> volumesByName = new HashMap<>();
   private final SetMultimap<Handle, String> volumesByHandle = HashMultimap.create();
   private final Multiset<String> drivers = TreeMultiset.create();
-  private final Multiset<HealthPlace> healthPlaces = HashMultiset.create();
 
   // The linked collections iterate in a time that does not depend on how large they once were.
   private final Set<String> unsettled = new LinkedHashSet<>();
@@ -96,7 +93,6 @@ final class PollScope implements ObjectIndex {
   private void addClaim(Claim claim) {
     claimsByVersion.put(Long.valueOf(claim.resourceVersion()), claim);
     claimsByUid.put(claim.uid(), claim);
-    healthPlaces.add(claim.place());
     if (claim.isBound()) {
       boundClaimsByVolume.put(claim.volumeName(), claim);
       unsettle(claim.volumeName());
@@ -106,7 +102,6 @@ final class PollScope implements ObjectIndex {
   private void removeClaim(Claim claim) {
     claimsByVersion.remove(Long.valueOf(claim.resourceVersion()));
     claimsByUid.remove(claim.uid(), claim);
-    healthPlaces.remove(claim.place());
     boundClaimsByVolume.remove(claim.volumeName(), claim);
     unsettle(claim.volumeName());
   }
@@ -135,11 +130,6 @@ final class PollScope implements ObjectIndex {
   /** Returns the drivers of all PVs. */
   List<String> drivers() {
     return List.copyOf(drivers.elementSet());
-  }
-
-  /** Whether any PVC has health in its status. */
-  boolean hasHealthInStatus() {
-    return healthPlaces.contains(HealthPlace.STATUS);
   }
 
   /** Returns the PVC that changed last; empty if there are no PVCs. */
@@ -198,13 +188,11 @@ final class PollScope implements ObjectIndex {
    * drivers have visited the {@linkplain #select selection}.
    *
    * @param responses returns the report for the name of a PV, or empty if its health RPC fails
-   * @param keepsFaults whether polls must go on visiting the volumes that have a fault
    */
-  void settle(Function<String, Optional<VolumeHealthReport>> responses, boolean keepsFaults) {
+  void settle(Function<String, Optional<VolumeHealthReport>> responses) {
     for (String name : unsettledVolumes()) {
       PersistentVolume volume = volumesByName.get(name);
-      Optional<VolumeHealthReport> response =
-          responses.apply(name).filter(report -> !keepsFaults || report.conditions().isEmpty());
+      Optional<VolumeHealthReport> response = responses.apply(name);
       if (isOfNoConcern(name)) {
         unsettled.remove(name);
       } else if (volume != null && response.isPresent() && isUpToDate(volume, response.get())) {

@@ -64,12 +64,16 @@ final class ClaimAnnotation {
     return claim.healthIn(HealthPlace.ANNOTATION).equals(health);
   }
 
-  /** Returns the patch that writes the annotation, or removes it if there are no conditions. */
+  /**
+   * Returns the patch that writes the annotation, or removes it if there are no conditions. It goes
+   * to the status subresource, which accepts metadata too. That needs no further permission, and
+   * the rules for other updates of a PVC, such as a LimitRange, do not apply there.
+   */
   static HealthPatch patch(Claim claim, VolumeHealthStatus health) {
     var patch = JsonNodeFactory.instance.objectNode();
     // The UID makes the API server reject the patch if the PVC was recreated.
     var metadata = patch.putObject("metadata").put("uid", claim.uid());
     HealthAnnotation.of(health, claim.uid()).forEach(metadata.putObject("annotations")::put);
-    return new HealthPatch(ClaimPatch.pathOf(claim), patch.toString());
+    return new HealthPatch(ClaimPatch.statusPathOf(claim), patch.toString());
   }
 }
