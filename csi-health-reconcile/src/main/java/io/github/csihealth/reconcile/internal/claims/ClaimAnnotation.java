@@ -44,6 +44,11 @@ final class ClaimAnnotation {
     return fits(claim, health) ? health : health.withoutMessages();
   }
 
+  /** Whether the other annotations leave room for the health, at least without its messages. */
+  static boolean hasRoomFor(Claim claim, VolumeHealthStatus health) {
+    return health.isHealthy() || fits(claim, health.withoutMessages());
+  }
+
   private static boolean fits(Claim claim, VolumeHealthStatus health) {
     var annotations = new HashMap<String, @Nullable String>(claim.annotations());
     annotations.putAll(HealthAnnotation.of(health, claim.uid()));
