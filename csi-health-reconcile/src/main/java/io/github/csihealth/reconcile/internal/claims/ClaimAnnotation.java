@@ -27,6 +27,11 @@ final class ClaimAnnotation {
     return claim.annotations().containsKey(HealthAnnotation.HEALTH);
   }
 
+  /** Whether the annotation names another PVC, as after a restore. Readers then ignore it. */
+  static boolean isCopied(Claim claim) {
+    return isPresent(claim) && !claim.healthByPlace().containsKey(HealthPlace.ANNOTATION);
+  }
+
   /**
    * Whether a patch of the health annotation may depend on {@link Claim#annotations}: the PVC has
    * that annotation, or the others are so long that the health's messages may not fit beside them.
