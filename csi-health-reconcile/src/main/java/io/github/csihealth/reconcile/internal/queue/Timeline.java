@@ -5,6 +5,8 @@ import com.google.common.hash.Hashing;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Derives a monotonic time from the caller's clock, so that setting that clock back delays nothing.
@@ -37,6 +39,8 @@ public final class Timeline {
   /** How far the caller's clock has been set back in total. */
   private Duration setBack = Duration.ZERO;
 
+  private Reading nextReading = new Reading();
+
   private Timeline(boolean hasJitter) {
     this.hasJitter = hasJitter;
   }
@@ -62,6 +66,17 @@ public final class Timeline {
    */
   public void advance(Instant wall) {
     now = Comparators.max(now, fromWall(wall));
+    nextReading.time = now;
+    nextReading = new Reading();
+  }
+
+  /**
+   * Returns the time of an input that comes without one, such as a watch event. {@link #now} may be
+   * long out of date then, but the caller passes the time soon afterwards. The result gives that
+   * time once it is known, and the current one until then.
+   */
+  public Supplier<Instant> nextReading() {
+    return nextReading;
   }
 
   /** Advances to the current wall-clock time, and compensates if the clock was set back. */
@@ -113,5 +128,14 @@ public final class Timeline {
     int hash = Hashing.murmur3_32_fixed().hashLong(seed).asInt();
     long maxJitterMillis = delay.toMillis() / JITTER_DIVISOR;
     return after(delay).plusMillis(Math.floorMod(hash, maxJitterMillis + 1));
+  }
+
+  private final class Reading implements Supplier<Instant> {
+    private @Nullable Instant time;
+
+    @Override
+    public Instant get() {
+      return time == null ? now : time;
+    }
   }
 }
