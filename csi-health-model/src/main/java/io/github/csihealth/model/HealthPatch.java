@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * PersistentVolumeClaim (PVC) is bound to your volume, retry, or notice that a disabled {@code
  * CSIVolumeHealth} feature gate drops the health from a successful patch. For PVCs, {@code
  * HealthMonitor} in {@code csi-health-runtime} and {@code ClaimHealthWriter} in {@code
- * csi-health-reconcile} do all of that.
+ * csi-health-reconcile} do all of that. {@code HealthReconciler.annotationPatchFor} only stores the
+ * health that was dropped.
  *
  * <p>Pass a status that {@code HealthReconciler.reconcile} returned for the same {@link
  * KubernetesVersion}, so that the API server accepts it. A status that is {@link

@@ -7,6 +7,7 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.Health;
+import io.github.csihealth.model.HealthAnnotation;
 import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.HealthPatch;
 import io.github.csihealth.model.HealthPlace;
@@ -21,6 +22,8 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeMode;
+import io.github.csihealth.reconcile.internal.claims.ClaimAnnotation;
+import io.github.csihealth.reconcile.internal.claims.StoredHealth;
 import io.github.csihealth.reconcile.internal.objects.StoredTimes;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,7 +55,8 @@ import org.jspecify.annotations.Nullable;
  * it removes a stored {@code Healthy}, which is no longer known to be true. A report that is
  * unknown only in part adds its adverse conditions to the stored ones.
  *
- * <p>For a PVC, {@link #patchFor} goes from a report to the patch in one call. For a pod or a
+ * <p>For a PVC, {@link #patchFor} goes from a report to the patch of the status, and {@link
+ * #annotationPatchFor} covers clusters that drop that patch. For a pod or a
  * CSINode, pass the status to {@link HealthPatch} with the same {@link KubernetesVersion}. For your
  * own resource, use {@link KubernetesVersion#V1_38}, because the v1.37 form cannot express unknown
  * health.
@@ -73,14 +77,15 @@ public final class HealthReconciler {
    * PVC again and repeat this call.
    *
    * <p>Health in an annotation is never copied to the status, because tenants can write
-   * annotations. A recovery removes the {@link io.github.csihealth.model.HealthAnnotation}, and an
+   * annotations. A recovery removes the {@link HealthAnnotation}, and an
    * unknown report gives no patch that would hide a worse fault in an annotation. If the report
    * confirms a fault that {@linkplain Claim#mayHaveCopiedHealth came with a restore} of the PVC,
    * the patch renews its time, so that readers trust it.
    *
    * <p>A cluster without the {@code CSIVolumeHealth} feature gate accepts the patch, but drops the
-   * health. This method then returns a patch again for the PVC in the response. {@link
-   * ClaimHealthWriter} notices that, and backs off.
+   * health. To store it there too, call {@link #annotationPatchFor} next. This method has no state,
+   * so it returns the dropped patch again in each poll, whereas {@link ClaimHealthWriter} backs
+   * off.
    *
    * @param claim the PVC that is bound to the report's volume, as the API server returned it
    * @param now the time of the report
@@ -90,16 +95,9 @@ public final class HealthReconciler {
    */
   public static Optional<HealthPatch> patchFor(
       Claim claim, VolumeHealthReport report, Instant now, KubernetesVersion version) {
-    requireNonNull(claim, "claim");
-    checkArgument(
-        !claim.name().isEmpty(),
-        "the PVC has no metadata.name; pass it as the API server sent it %s",
-        claim.problems());
+    checkHasName(claim);
     VolumeHealthStatus stored = claim.healthIn(HealthPlace.STATUS);
-    VolumeHealthStatus next = reconcile(stored, report, now, version);
-    if (!report.isUnknown()) { // An unknown report confirms no stored condition.
-      next = StoredTimes.withTimeAfterCreation(claim, next, now);
-    }
+    VolumeHealthStatus next = nextHealthIn(HealthPlace.STATUS, claim, report, now, version);
     boolean clearsAnnotation =
         report.isHealthy() && !claim.healthIn(HealthPlace.ANNOTATION).isHealthy();
     if (next.equals(stored) && !clearsAnnotation) {
@@ -109,6 +107,62 @@ public final class HealthReconciler {
       return Optional.empty();
     }
     return Optional.of(HealthPatch.ofClaim(claim, next, version));
+  }
+
+  /**
+   * Returns the patch that stores a report in the {@link HealthAnnotation} of a PVC, or empty if
+   * there is nothing to write. Call it after {@link #patchFor}, so that health is also stored on a
+   * cluster without the {@code CSIVolumeHealth} feature gate. It needs no further permission.
+   *
+   * <pre>{@code
+   * var statusPatch = HealthReconciler.patchFor(claim, report, now, KubernetesVersion.V1_37);
+   * if (statusPatch.isPresent()) {
+   *   claim = Claim.parse(send(statusPatch.get())); // The response is the patched PVC.
+   * }
+   * HealthReconciler.annotationPatchFor(claim, report, now).ifPresent(this::send);
+   * }</pre>
+   *
+   * <p>If the PVC has health in its status, the patch removes the annotation instead. It also
+   * replaces or removes an annotation that was copied from another PVC. Messages are omitted if the
+   * PVC's annotations would exceed their limit of 256 KiB. If the API server responds with 409
+   * Conflict, get the PVC again and repeat both calls.
+   *
+   * @param claim the PVC in the response to the patch of {@link #patchFor}. If there was no such
+   *     patch, pass the same PVC as to that method
+   * @param now the time of the report
+   * @throws IllegalArgumentException if the PVC has no name, as when it was parsed from an error
+   *     response
+   */
+  public static Optional<HealthPatch> annotationPatchFor(
+      Claim claim, VolumeHealthReport report, Instant now) {
+    checkHasName(claim);
+    // The annotation has only adverse conditions, as the status has in v1.37.
+    VolumeHealthStatus next =
+        nextHealthIn(HealthPlace.ANNOTATION, claim, report, now, KubernetesVersion.V1_37);
+    boolean isReplacedByStatus = StoredHealth.isInStatus(claim);
+    return ClaimAnnotation.patchIfNeeded(
+        claim, isReplacedByStatus ? VolumeHealthStatus.ABSENT : next);
+  }
+
+  private static void checkHasName(Claim claim) {
+    requireNonNull(claim, "claim");
+    checkArgument(
+        !claim.name().isEmpty(),
+        "the PVC has no metadata.name; pass it as the API server sent it %s",
+        claim.problems());
+  }
+
+  private static VolumeHealthStatus nextHealthIn(
+      HealthPlace place,
+      Claim claim,
+      VolumeHealthReport report,
+      Instant now,
+      KubernetesVersion version) {
+    VolumeHealthStatus next = reconcile(claim.healthIn(place), report, now, version);
+    if (report.isUnknown()) {
+      return next; // An unknown report confirms no stored condition, so it renews no time.
+    }
+    return StoredTimes.withTimeAfterCreation(claim, next, now);
   }
 
   /** Whether readers, who prefer the status to annotations, would see less than they do now. */

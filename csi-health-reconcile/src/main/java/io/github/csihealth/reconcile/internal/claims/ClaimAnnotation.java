@@ -10,10 +10,11 @@ import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.VolumeHealthStatus;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The rules for writing the {@link HealthAnnotation} of a PVC. */
-final class ClaimAnnotation {
+public final class ClaimAnnotation {
   /** Kubernetes' limit for the total size of an object's annotations, including their names. */
   private static final int MAX_ANNOTATION_BYTES = 256 * 1024;
 
@@ -74,6 +75,12 @@ final class ClaimAnnotation {
     return claim.healthIn(HealthPlace.ANNOTATION).equals(health);
   }
 
+  /** Returns the patch that gives the annotation this health; empty if it has that already. */
+  public static Optional<HealthPatch> patchIfNeeded(Claim claim, VolumeHealthStatus health) {
+    VolumeHealthStatus toWrite = shortenedToFit(claim, health);
+    return has(claim, toWrite) ? Optional.empty() : Optional.of(patch(claim, toWrite));
+  }
+
   /**
    * Returns the patch that writes the annotation, or removes it if there are no conditions. It goes
    * to the status subresource, which accepts metadata too. That needs no further permission, and
@@ -83,6 +90,9 @@ final class ClaimAnnotation {
     var patch = JsonNodeFactory.instance.objectNode();
     // The UID makes the API server reject the patch if the PVC was recreated.
     var metadata = patch.putObject("metadata").put("uid", claim.uid());
+    if (!claim.resourceVersion().isEmpty()) {
+      metadata.put("resourceVersion", claim.resourceVersion());
+    }
     HealthAnnotation.of(health, claim.uid()).forEach(metadata.putObject("annotations")::put);
     return new HealthPatch(ClaimPatch.statusPathOf(claim), patch.toString());
   }
