@@ -52,24 +52,22 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     invariants = new ClaimInvariants(fixture, truth, annotates);
     listsUnhealthy = random.nextBoolean();
     fixture.api.setGateEnabled(random.nextBoolean());
-    boolean usesDefault = annotates && seed % 2 == 0;
-    if (!usesDefault) {
-      fixture.options.annotations(annotates);
-    }
     fixture
         .options
+        .annotations(annotates)
         .explicitHealth(random.nextInt(4) == 0)
         .rateLimit(/* qps= */ pick(List.of(0.2, 5.0)), /* burst= */ 1)
         .heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
     logSettings(
         "annotations "
-            + (usesDefault ? "by default" : annotates)
+            + annotates
             + ", lists "
             + listsUnhealthy
             + ", gate "
             + fixture.api.isGateEnabled());
     NAMES.forEach(name -> truth.put(name, HEALTHY));
     fixture.respondWith(this::unreliably);
+    PatchInvariants.checkEachPatchOf(fixture);
     fixture.restart();
   }
 

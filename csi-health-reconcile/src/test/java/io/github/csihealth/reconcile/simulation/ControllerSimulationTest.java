@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Seeded histories of both controllers: see {@link ClaimSimulation} and {@link NodeSimulation}. */
+/**
+ * Seeded histories of both controllers: see {@link ClaimSimulation}, {@link AnnotationSimulation}
+ * and {@link NodeSimulation}.
+ */
 @Tag("slow")
 @Tag("simulation")
 class ControllerSimulationTest {
@@ -22,9 +26,29 @@ class ControllerSimulationTest {
     simulate(NodeSimulation::new);
   }
 
-  private static void simulate(LongFunction<Simulation<?>> simulations) {
+  @Test
+  void annotationsKeepTheirRulesAmongForgeriesAndDenials() {
+    for (long seed : seeds()) {
+      var history = new AnnotationSimulation(seed);
+      try {
+        history.playAndCheck();
+      } catch (AssertionError | RuntimeException e) {
+        throw failure(seed, history.steps(), e);
+      }
+    }
+  }
+
+  private static long[] seeds() {
     long first = Long.getLong("csihealth.seed", 0);
-    for (long seed = first; seed < first + Long.getLong("csihealth.histories", 100); seed++) {
+    return LongStream.range(first, first + Long.getLong("csihealth.histories", 100)).toArray();
+  }
+
+  private static AssertionError failure(long seed, List<String> steps, Throwable cause) {
+    return new AssertionError("-Dcsihealth.seed=" + seed + " " + steps + cause.getMessage(), cause);
+  }
+
+  private static void simulate(LongFunction<Simulation<?>> simulations) {
+    for (long seed : seeds()) {
       Simulation<?> history = simulations.apply(seed);
       try {
         history.play();
@@ -32,8 +56,7 @@ class ControllerSimulationTest {
         history.checkMixedFailures();
         history.checkNothingIsRetained();
       } catch (AssertionError | RuntimeException e) {
-        throw new AssertionError(
-            "-Dcsihealth.seed=" + seed + " " + history.steps() + e.getMessage(), e);
+        throw failure(seed, history.steps(), e);
       }
     }
   }
