@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Supplier;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Lists;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthCondition;
@@ -36,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A report applies to the volume that the PVC is bound to at the time of the call, so a PVC that
  * is recreated with a new volume is healthy. Each method stores its effect before it returns,
- * unless the monitor has been {@linkplain #kill killed}.
+ * unless the monitor has been {@linkplain #kill killed}. If your operator removes a fault that the
+ * driver still reports, the next poll restores it with its transition time.
  *
  * <p>The monitor erases each fault that you have not passed to {@link #report}. So that no test
  * passes without its fault, {@link InMemoryApiServer#setHealth} throws if the running monitor would
@@ -77,6 +79,9 @@ public final class FakeMonitor {
    * does not keep it up to date. Guarded by the server's lock.
    */
   private final Supplier<PollScope> scope = Suppliers.memoize(this::newScope);
+
+  /** Guarded by the server's lock. */
+  private final RemovedFaults removed = new RemovedFaults();
 
   /**
    * What can affect a volume although its PVC and PV have not changed.
@@ -233,6 +238,7 @@ public final class FakeMonitor {
     server.exclusively(() -> {
       server.addMonitor(this);
       server.fixtureFaults().forgetAll();
+      removed.forgetAll();
       isRunning = true;
       poll();
     });
@@ -296,9 +302,12 @@ public final class FakeMonitor {
             .build();
     Optional<Claim> newestBefore = scope.get().newestClaim();
     PollScope.Selection selection = scope.get().select();
-    controller.observeAll(selection.claims(), selection.volumes());
+    selection.claims().forEach(claim -> removed.record(claim, responseFor(claim.volumeName())));
+    List<Claim> beforeRemovals = Lists.transform(selection.claims(), removed::beforeRemoval);
+    controller.observeAll(beforeRemovals, selection.volumes());
     Map<String, VolumeHealthReport> byHandle = reportsByHandle(driver, selection.volumes());
     controller.report(byHandle, now);
+    selection.claims().forEach(controller::observe);
     // The heartbeat marks a PVC as fresh only if the health RPC for its volume has succeeded.
     controller.confirm(/* isConfirmed= */ byHandle::containsKey, /* pollStart= */ now, now);
     controller.sendDue(this::send, () -> now);

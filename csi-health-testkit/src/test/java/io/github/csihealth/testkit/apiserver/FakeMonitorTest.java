@@ -19,6 +19,8 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(CsiHealthExtension.class)
 class FakeMonitorTest {
@@ -64,6 +66,42 @@ class FakeMonitorTest {
     // The Lease of the killed monitor lasts for a minute.
     assertThat(freshnessAt(clock.advance(Duration.ofSeconds(59)))).isEqualTo(Freshness.FRESH);
     assertThat(freshnessAt(clock.advance(Duration.ofSeconds(2)))).isEqualTo(Freshness.STALE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRemovedFaultIsRestoredWithItsTimeUntilARecoveryOrARestart(
+      boolean hasGate, FakeCluster cluster, ManualClock clock) {
+    server.setVolumeHealthEnabled(hasGate);
+    FakeMonitor monitor = cluster.monitor().report("shop", "data", INACCESSIBLE, "DiskFailure");
+    Instant first = faultTime();
+
+    for (int round = 0; round < 3; round++) {
+      clock.advance(Duration.ofMinutes(2));
+      removeHealth();
+      clock.advance(Duration.ofSeconds(20));
+      assertThat(faultTime()).isEqualTo(first);
+    }
+
+    monitor.report("shop", "data", VolumeHealthReport.HEALTHY);
+    monitor.report("shop", "data", INACCESSIBLE, "DiskFailure");
+    Instant second = faultTime();
+    assertThat(second).isAfter(first);
+
+    monitor.kill();
+    removeHealth();
+    clock.advance(Duration.ofMinutes(1));
+    monitor.restart();
+    assertThat(faultTime()).isAfter(second);
+  }
+
+  private Instant faultTime() {
+    return server.claim("shop", "data").health().lastTransitionTime();
+  }
+
+  private void removeHealth() {
+    String patch = "{\"metadata\": {\"annotations\": null}, \"status\": {\"healthStatus\": null}}";
+    server.patchStatus("persistentvolumeclaims", "shop", "data", patch);
   }
 
   private Freshness freshnessAt(Instant now) {

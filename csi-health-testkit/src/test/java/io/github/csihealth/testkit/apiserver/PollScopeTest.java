@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Splitter;
+import com.google.common.collect.Lists;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.PersistentVolume;
@@ -97,6 +98,7 @@ class PollScopeTest {
     private final FakeNodes nodes;
     private final FakeMonitor monitor;
     private final Map<String, Optional<VolumeHealthReport>> responses = new HashMap<>();
+    private final RemovedFaults removed = new RemovedFaults();
     private final int seed;
     private final Random random;
 
@@ -225,25 +227,29 @@ class PollScopeTest {
       }
     }
 
+    private Optional<VolumeHealthReport> responseFor(String volume) {
+      return responses.getOrDefault(volume, Optional.of(VolumeHealthReport.HEALTHY));
+    }
+
     private void runController(String driver) {
       var reports = new HashMap<String, VolumeHealthReport>();
       for (PersistentVolume volume : volumesOf(expected)) {
         if (volume.driver().equals(driver)) {
-          responses
-              .getOrDefault(volume.name(), Optional.of(VolumeHealthReport.HEALTHY))
-              .ifPresent(report -> reports.put(volume.volumeHandle(), report));
+          responseFor(volume.name()).ifPresent(report -> reports.put(volume.volumeHandle(), report));
         }
       }
       var controller =
           ClaimHealthController.builder(driver)
               .eventHistory(false)
-              .annotations(true)
               .rateLimit(Double.POSITIVE_INFINITY, /* burst= */ 1)
               .heartbeat(FakeCluster.MONITOR_NAMESPACE, Duration.ofMinutes(1))
               .build();
       Instant now = clock.instant();
-      controller.observeAll(claimsOf(expected), volumesOf(expected));
+      List<Claim> claims = claimsOf(expected);
+      claims.forEach(claim -> removed.record(claim, responseFor(claim.volumeName())));
+      controller.observeAll(Lists.transform(claims, removed::beforeRemoval), volumesOf(expected));
       controller.report(reports, now);
+      claims.forEach(controller::observe);
       controller.confirm(reports::containsKey, now, now);
       controller.sendDue(this::send, () -> now);
     }
