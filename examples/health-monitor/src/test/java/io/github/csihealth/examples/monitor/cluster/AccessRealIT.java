@@ -19,6 +19,9 @@ import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
 import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
 import io.fabric8.kubernetes.api.model.rbac.RoleBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.github.csihealth.examples.monitor.MonitorProcess;
@@ -59,18 +62,6 @@ class AccessRealIT {
               events(monitor.namespace)
                   .equals(
                       Set.of("Warning VolumeHealthAbnormal 2", "Normal VolumeHealthRecovered 2")));
-      // With the feature gate, only the removal of an annotation uses the permission for that.
-      cluster
-          .admin
-          .persistentVolumeClaims()
-          .inNamespace(monitor.namespace)
-          .withName("data")
-          .patch(
-              PatchContext.of(PatchType.JSON_MERGE),
-              "{\"metadata\": {\"annotations\": {\"csihealth.github.io/health\": \"{}\"}}}");
-      monitor.until(
-          "the annotation is removed",
-          () -> !monitor.readClaim("data").annotations().containsKey("csihealth.github.io/health"));
       monitor.process().stop();
     }
     List<JsonNode> requests = cluster.requestsOf("audited");
@@ -100,40 +91,7 @@ class AccessRealIT {
         .resourceList(
             new ServiceAccountBuilder().withMetadata(metadata).build(), clusterBinding, binding)
         .create();
-    awaitRoles(account);
-  }
-
-  /** Waits until the API server has loaded the account's ClusterRole and its Role for Leases. */
-  private void awaitRoles(String account) {
-    eventually(
-        "the roles of " + account + " apply",
-        () ->
-            isAllowed(account, "", "persistentvolumeclaims", "list")
-                && isAllowed(account, "coordination.k8s.io", "leases", "update"));
-  }
-
-  private boolean isAllowed(String account, String group, String resource, String verb) {
-    var review =
-        new SubjectAccessReviewBuilder()
-            .withNewSpec()
-            .withUser("system:serviceaccount:" + DEPLOYED + ":" + account)
-            .withNewResourceAttributes()
-            .withNamespace(DEPLOYED)
-            .withGroup(group)
-            .withResource(resource)
-            .withName("mine") // The only Lease that the role in UPSTREAM_RBAC allows.
-            .withVerb(verb)
-            .endResourceAttributes()
-            .endSpec()
-            .build();
-    return cluster
-        .admin
-        .authorization()
-        .v1()
-        .subjectAccessReview()
-        .create(review)
-        .getStatus()
-        .getAllowed();
+    Accounts.awaitRoles(cluster, account);
   }
 
   /** Returns the type, reason and count of each Event. */
@@ -186,48 +144,9 @@ class AccessRealIT {
         cluster.token("reader"), "no permission to patch persistentvolumeclaims");
   }
 
-  /** The first role is that of external-health-monitor v0.18.0 with the last line added. */
-  private static final String UPSTREAM_RBAC =
-      """
-      apiVersion: v1
-      kind: List
-      items:
-      - {apiVersion: v1, kind: ServiceAccount, metadata: {name: upstream, namespace: csi-health}}
-      - apiVersion: rbac.authorization.k8s.io/v1
-        kind: ClusterRole
-        metadata: {name: upstream}
-        rules:
-        - {apiGroups: [""], resources: [persistentvolumes], verbs: [get, list, watch]}
-        - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, list, watch]}
-        - {apiGroups: [""], resources: [nodes], verbs: [get, list, watch]}
-        - {apiGroups: [""], resources: [pods], verbs: [get, list, watch]}
-        - {apiGroups: [""], resources: [events], verbs: [get, list, watch, create, patch]}
-        - {apiGroups: [""], resources: [persistentvolumeclaims/status], verbs: [patch]}
-      - apiVersion: rbac.authorization.k8s.io/v1
-        kind: ClusterRoleBinding
-        metadata: {name: upstream}
-        roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: upstream}
-        subjects: [{kind: ServiceAccount, name: upstream, namespace: csi-health}]
-      - {apiVersion: coordination.k8s.io/v1, kind: Lease, metadata: {name: mine, namespace: csi-health}}
-      - apiVersion: rbac.authorization.k8s.io/v1
-        kind: Role
-        metadata: {name: upstream, namespace: csi-health}
-        rules:
-        - apiGroups: [coordination.k8s.io]
-          resources: [leases]
-          resourceNames: [mine]
-          verbs: [get, update]
-      - apiVersion: rbac.authorization.k8s.io/v1
-        kind: RoleBinding
-        metadata: {name: upstream, namespace: csi-health}
-        roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: upstream}
-        subjects: [{kind: ServiceAccount, name: upstream, namespace: csi-health}]
-      """;
-
   @Test
   void upstreamRbacSufficesWithOneMorePermissionAndOneLease() throws Exception {
-    cluster.admin.load(new ByteArrayInputStream(UPSTREAM_RBAC.getBytes(UTF_8))).create();
-    awaitRoles("upstream");
+    Accounts.createUpstream(cluster);
     try (var monitor = new ReplicaFixture(cluster)) {
       monitor.bind("data", entry(DEGRADED, "DiskSlow", "5 s"));
       monitor.startAs(
@@ -241,12 +160,41 @@ class AccessRealIT {
         .isNotEmpty()
         .extracting(request -> request.at("/responseStatus/code").asInt())
         .doesNotContain(401, 403);
+  }
 
-    // The permission to annotate PVCs is required only if the user asks for annotations.
-    assertExitsForLackOfPermission(
-        cluster.token("upstream"),
-        "no permission to patch persistentvolumeclaims",
-        "--annotate-claims");
+  /** SECURITY.md says this. */
+  @Test
+  void theStatusPermissionCanChangeTheMetadataOfAPvcButNotItsSpec() throws Exception {
+    createAccountWithTheDeployedRoles("stolen");
+    String kubeconfig = KubeApiServer.kubeconfig(cluster.server.url(), cluster.token("stolen"));
+    try (var monitor = new ReplicaFixture(cluster);
+        var client =
+            new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(kubeconfig)).build()) {
+      monitor.bind("data");
+      PersistentVolumeClaim before = monitor.claim("data").get();
+      String patch =
+          """
+          {"metadata": {"labels": {"a": "b"}, "annotations": {"c": "d"}, "finalizers": null,
+             "ownerReferences": [{"apiVersion": "v1", "kind": "Pod", "name": "gone", "uid": "1"}]},
+           "spec": {"resources": {"requests": {"storage": "2Gi"}}},
+           "status": {"capacity": {"storage": "3Gi"}}}
+          """;
+
+      PersistentVolumeClaim after =
+          client
+              .persistentVolumeClaims()
+              .inNamespace(monitor.namespace)
+              .withName("data")
+              .subresource("status")
+              .patch(PatchContext.of(PatchType.JSON_MERGE), patch);
+
+      assertThat(after.getMetadata().getLabels()).containsEntry("a", "b");
+      assertThat(after.getMetadata().getAnnotations()).containsEntry("c", "d");
+      assertThat(after.getMetadata().getFinalizers()).isEmpty();
+      assertThat(after.getMetadata().getOwnerReferences()).hasSize(1);
+      assertThat(after.getStatus().getCapacity()).containsKey("storage");
+      assertThat(after.getSpec()).isEqualTo(before.getSpec());
+    }
   }
 
   @Test

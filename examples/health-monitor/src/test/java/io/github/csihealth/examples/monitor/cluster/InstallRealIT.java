@@ -156,7 +156,7 @@ class InstallRealIT {
           "kubectl annotate pvc -n %s data csihealth.github.io/health=x"
               .formatted(monitor.namespace));
 
-      for (String command : List.of("--subresource=status", "kubectl annotate")) {
+      for (String command : List.of("@.status.healthStatus", "health-claim-uid")) {
         String here = "--namespace=" + monitor.namespace; // Other tests store health, too.
         shell.run(Shell.exampleInSidecarGuide(command).replace("--all-namespaces", here));
       }

@@ -65,10 +65,15 @@ class TakeoverRealIT {
   }
 
   @Test
-  void healthInAnnotationsIsContinued() throws Exception {
+  void healthInAnnotationsIsContinuedAfterAnUpgradeAndAfterARollback() throws Exception {
     try (var cluster = RealCluster.withFeatureGateDisabled()) {
       deployBaseline(cluster);
       takeOver(cluster, HealthPlace.ANNOTATION);
+
+      // The changelog requires the released RBAC for a rollback. The leader's Lease and the
+      // heartbeat of the upgrade are deleted, because the checks expect only one of each.
+      cluster.admin.leases().inNamespace(RealCluster.DEPLOYED).delete();
+      takeOver(cluster, Launcher.TESTED, released(), HealthPlace.ANNOTATION);
     }
   }
 
@@ -87,8 +92,11 @@ class TakeoverRealIT {
   }
 
   private static void takeOver(RealCluster cluster, HealthPlace place) throws Exception {
-    var released = new Launcher(baseline().resolve("health-monitor.jar"));
-    takeOver(cluster, released, Launcher.TESTED, place);
+    takeOver(cluster, released(), Launcher.TESTED, place);
+  }
+
+  private static Launcher released() {
+    return new Launcher(baseline().resolve("health-monitor.jar"));
   }
 
   private static void takeOver(RealCluster cluster, Launcher from, Launcher to, HealthPlace place)
