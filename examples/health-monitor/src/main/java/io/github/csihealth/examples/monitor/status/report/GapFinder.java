@@ -83,7 +83,7 @@ final class GapFinder {
         announced.stream().filter(item -> item.kind() == Kind.CLAIM && item.value().isKnown());
     addEventsOnly(
         ofClaims.map(Subject::of),
-        "PVC {subjects}. Enable the CSIVolumeHealth feature gate, or allow the sidecar to patch persistentvolumeclaims and annotate them.");
+        "PVC {subjects}. Look for the cause in the sidecar's log. Without the CSIVolumeHealth feature gate, the sidecar needs --annotate-claims, which is the default.");
     addEventsOnly(
         unfinishedPods().filter(conditions::hasEventOnlyCondition).map(Subject::of),
         "pod {subjects}. Set --annotate-pods on the node agent.");
