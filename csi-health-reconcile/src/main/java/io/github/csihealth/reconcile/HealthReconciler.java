@@ -56,10 +56,9 @@ import org.jspecify.annotations.Nullable;
  * unknown only in part adds its adverse conditions to the stored ones.
  *
  * <p>For a PVC, {@link #patchFor} goes from a report to the patch of the status, and {@link
- * #annotationPatchFor} covers clusters that drop that patch. For a pod or a
- * CSINode, pass the status to {@link HealthPatch} with the same {@link KubernetesVersion}. For your
- * own resource, use {@link KubernetesVersion#V1_38}, because the v1.37 form cannot express unknown
- * health.
+ * #annotationPatchFor} covers clusters that drop that patch. For a pod or a CSINode, pass the
+ * status to {@link HealthPatch} with the same {@link KubernetesVersion}. For your own resource, use
+ * {@link KubernetesVersion#V1_38}, because the v1.37 form cannot express unknown health.
  */
 @CheckReturnValue
 @SuppressWarnings("exports") // Users need not have the annotation.
@@ -77,10 +76,10 @@ public final class HealthReconciler {
    * PVC again and repeat this call.
    *
    * <p>Health in an annotation is never copied to the status, because tenants can write
-   * annotations. A recovery removes the {@link HealthAnnotation}, and an
-   * unknown report gives no patch that would hide a worse fault in an annotation. If the report
-   * confirms a fault that {@linkplain Claim#mayHaveCopiedHealth came with a restore} of the PVC,
-   * the patch renews its time, so that readers trust it.
+   * annotations. A recovery removes the {@link HealthAnnotation}, and an unknown report gives no
+   * patch that would hide a worse fault in an annotation. If the report confirms a fault that
+   * {@linkplain Claim#mayHaveCopiedHealth came with a restore} of the PVC, the patch renews its
+   * time, so that readers trust it.
    *
    * <p>A cluster without the {@code CSIVolumeHealth} feature gate accepts the patch, but drops the
    * health. To store it there too, call {@link #annotationPatchFor} next. This method has no state,

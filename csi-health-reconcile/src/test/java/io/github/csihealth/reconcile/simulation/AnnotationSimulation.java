@@ -149,7 +149,9 @@ final class AnnotationSimulation {
       boolean isStored =
           report.isHealthy()
               ? fixture.stored(name).isHealthy()
-              : fixture.stored(name).equals(new VolumeHealthStatus(report.conditions(), reportedAt));
+              : fixture
+                  .stored(name)
+                  .equals(new VolumeHealthStatus(report.conditions(), reportedAt));
       unstored += isStored ? 0 : 1;
       if (fixture.api.isGateEnabled()) {
         var inStatus = fixture.api.claim(name).healthIn(STATUS);

@@ -235,7 +235,8 @@ class PollScopeTest {
       var reports = new HashMap<String, VolumeHealthReport>();
       for (PersistentVolume volume : volumesOf(expected)) {
         if (volume.driver().equals(driver)) {
-          responseFor(volume.name()).ifPresent(report -> reports.put(volume.volumeHandle(), report));
+          responseFor(volume.name())
+              .ifPresent(report -> reports.put(volume.volumeHandle(), report));
         }
       }
       var controller =

@@ -62,7 +62,8 @@ final class Accounts {
                 && isAllowed(cluster, account, "coordination.k8s.io", "leases", "update"));
   }
 
-  private static boolean isAllowed(RealCluster cluster, String account, String group, String resource, String verb) {
+  private static boolean isAllowed(
+      RealCluster cluster, String account, String group, String resource, String verb) {
     var review =
         new SubjectAccessReviewBuilder()
             .withNewSpec()
