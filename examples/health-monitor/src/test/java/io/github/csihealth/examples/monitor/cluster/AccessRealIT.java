@@ -178,9 +178,7 @@ class AccessRealIT {
 
       PersistentVolumeClaim after =
           client
-              .persistentVolumeClaims()
-              .inNamespace(monitor.namespace)
-              .withName("data")
+              .resource(before)
               .subresource("status")
               .patch(PatchContext.of(PatchType.JSON_MERGE), patch);
 
