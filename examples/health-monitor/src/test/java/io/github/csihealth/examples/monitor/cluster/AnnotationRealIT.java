@@ -7,9 +7,8 @@ import static io.github.csihealth.testkit.driver.FakeDriver.entry;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.examples.monitor.Shell;
 import io.github.csihealth.model.HealthPlace;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * With only the permissions of upstream's sidecar, health is stored, moved and cleared. That
- * includes a PVC that a newer LimitRange forbids any update of.
+ * includes a PVC that exceeds a newer LimitRange, which forbids each update of it before v1.38.
  */
 @OnRealCluster
 class AnnotationRealIT {
@@ -58,7 +57,7 @@ class AnnotationRealIT {
       monitor.bind("orders", LOST);
       monitor.bind("media", LOST);
       cluster.admin.resource(LIMIT_RANGE).inNamespace(monitor.namespace).create();
-      eventually("the LimitRange applies", () -> isUpdateForbidden(monitor));
+      eventually("the LimitRange applies", () -> isCreationForbidden(monitor));
       monitor.startAs("upstream");
       awaitOnly(monitor, "orders", ANNOTATION);
       awaitOnly(monitor, "media", ANNOTATION);
@@ -91,10 +90,17 @@ class AnnotationRealIT {
         .doesNotContain(401, 403);
   }
 
-  private static boolean isUpdateForbidden(ReplicaFixture monitor) {
+  private static boolean isCreationForbidden(ReplicaFixture monitor) {
+    var twin =
+        new PersistentVolumeClaimBuilder()
+            .withNewMetadata()
+            .withNamespace(monitor.namespace)
+            .withName("twin")
+            .endMetadata()
+            .withSpec(monitor.claim("orders").get().getSpec())
+            .build();
     try {
-      String patch = "{\"metadata\": {\"labels\": {\"team\": \"till\"}}}";
-      monitor.claim("orders").patch(PatchContext.of(PatchType.JSON_MERGE), patch);
+      monitor.cluster.admin.resource(twin).dryRun().create();
       return false;
     } catch (KubernetesClientException e) {
       return e.getMessage().contains("maximum storage usage");
