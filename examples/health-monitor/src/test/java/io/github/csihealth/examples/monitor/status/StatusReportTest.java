@@ -491,7 +491,7 @@ class StatusReportTest {
     runSidecar(DATA_LOSS);
     assertThat(table())
         .containsPattern("orders \\S+ DataLoss DiskFault event >\\d+s a disk has failed")
-        .contains("the sidecar needs --annotate-claims");
+        .contains("look in its log for failed patches");
     assertThat(status("--fail-on=DataLoss").code()).isEqualTo(Code.UNHEALTHY.number);
     runSidecar();
     assertThat(table()).contains("0 conditions").doesNotContain("gap");

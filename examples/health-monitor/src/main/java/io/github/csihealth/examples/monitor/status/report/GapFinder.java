@@ -83,7 +83,7 @@ final class GapFinder {
         announced.stream().filter(item -> item.kind() == Kind.CLAIM && item.value().isKnown());
     addEventsOnly(
         ofClaims.map(Subject::of),
-        "PVC {subjects}. Look for the cause in the sidecar's log. Without the CSIVolumeHealth feature gate, the sidecar needs --annotate-claims, which is the default.");
+        "PVC {subjects}. Check that the sidecar runs, and look in its log for failed patches, another writer that removes the health, or disabled annotations.");
     addEventsOnly(
         unfinishedPods().filter(conditions::hasEventOnlyCondition).map(Subject::of),
         "pod {subjects}. Set --annotate-pods on the node agent.");
