@@ -27,16 +27,21 @@ final class RecentEvents {
   private final List<Entry> entries = new ArrayList<>(0);
 
   /**
+   * The name of the object that was sent last, even if it has been forgotten since. An attempt
+   * before its rejected one may have been stored, so it may still be the latest Event.
+   */
+  private String lastSentName = "";
+
+  /**
    * Returns the occurrence to send for a state: a repetition if its last one was accepted, and
    * otherwise a retry. The result is empty if the state has no Event object.
    */
   Optional<EventOccurrence> nextOccurrence(HealthEvent state, Instant now) {
-    for (int i = 0; i < entries.size(); i++) {
-      Entry entry = entries.get(i);
+    for (Entry entry : entries) {
       if (entry.canShow(state)) {
         EventOccurrence last = entry.occurrence;
         EventOccurrence next = entry.isAccepted ? last.repeated(state, now) : last.withEvent(state);
-        boolean wasSentLast = i == entries.size() - 1;
+        boolean wasSentLast = last.name().equals(lastSentName);
         return Optional.of(wasSentLast ? next : next.returningAt(now));
       }
     }
@@ -62,6 +67,7 @@ final class RecentEvents {
     entries.removeIf(earlier -> earlier.canShow(entry.occurrence.event()));
     forget(entry.occurrence);
     entries.add(entry);
+    lastSentName = entry.occurrence.name();
     if (entries.size() > MAX_SIZE) {
       entries.remove(0);
     }
