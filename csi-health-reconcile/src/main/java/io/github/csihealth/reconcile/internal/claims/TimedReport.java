@@ -39,6 +39,11 @@ public record TimedReport(
     return report.isUnknown();
   }
 
+  /** Whether the driver has found a fault, although another of its checks has failed. */
+  boolean isPartlyUnknown() {
+    return isUnknown() && !report.conditions().isEmpty();
+  }
+
   /** Returns the status that follows from this report, by the rules of this Kubernetes version. */
   VolumeHealthStatus applyTo(VolumeHealthStatus stored, KubernetesVersion version) {
     VolumeHealthStatus next = HealthReconciler.reconcile(stored, report, since, version);

@@ -32,7 +32,7 @@ public record Step<W>(
   }
 
   /** Returns this step, with a delay of at most {@code limit}. */
-  Step<W> lookingAgainWithin(Duration limit) {
+  public Step<W> lookingAgainWithin(Duration limit) {
     boolean isSoonEnough = lookAgain.isPresent() && lookAgain.get().compareTo(limit) <= 0;
     return isSoonEnough ? this : new Step<>(reason, write, Optional.of(limit), problem);
   }
