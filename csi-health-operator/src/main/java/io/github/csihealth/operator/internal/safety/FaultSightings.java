@@ -39,9 +39,10 @@ public final class FaultSightings<F> {
     if (!sightings.isEmpty()) {
       Sighting<F> previous = sightings.removeLast();
       Instant lastShown = TransitionTimes.later(previous.time(), lastWatched);
-      // The clock may have been set back since then.
-      sightings.add(new Sighting<>(previous.faults(), Comparators.min(lastShown, now)));
+      sightings.add(new Sighting<>(previous.faults(), lastShown));
     }
+    // The clock may have been set back since any of the sightings.
+    sightings.replaceAll(each -> new Sighting<>(each.faults(), Comparators.min(each.time(), now)));
     // An older sighting matters only if it lacks one of the current faults.
     sightings.removeIf(older -> older.faults().containsAll(faults));
     sightings.add(new Sighting<>(Set.copyOf(faults), now));
