@@ -55,10 +55,10 @@ class ScalerHistoryTest {
   /**
    * Records the latest transition time that a PVC has had during its present failure, by its UID.
    * That is the stored time, unless the clock was set back. An earlier time makes no failure older,
-   * so the scaler then rightly waits.
+   * so the scaler then rightly waits. A failure may begin as data loss.
    */
   private static void recordFailureTime(Claim claim, Map<String, Instant> failureTimes) {
-    if (claim.health().has(INACCESSIBLE)) {
+    if (claim.health().hasAtLeast(INACCESSIBLE)) {
       failureTimes.merge(claim.uid(), claim.health().lastTransitionTime(), Comparators::max);
     } else {
       failureTimes.remove(claim.uid());
@@ -75,7 +75,9 @@ class ScalerHistoryTest {
             .filter(claim -> claim.name().matches("data-db-\\d"))
             .toList();
     Instant limit = cluster.clock().instant().minus(Duration.ofMinutes(10));
-    if (claims.stream().anyMatch(claim -> isAtOrBefore(failureTimes.get(claim.uid()), limit))) {
+    if (claims.stream()
+        .filter(claim -> claim.health().has(INACCESSIBLE))
+        .anyMatch(claim -> isAtOrBefore(failureTimes.get(claim.uid()), limit))) {
       assertThat(isStopped).as("db in %s is stopped", namespace).isTrue();
     }
     if (claims.stream().allMatch(claim -> claim.health().conditions().isEmpty())) {
