@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile.internal.claims;
 
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.reconcile.internal.objects.StoredHealth;
 import io.github.csihealth.reconcile.internal.queue.Timeline;
 import io.github.csihealth.reconcile.internal.write.ObjectCopies;
 import java.time.Duration;

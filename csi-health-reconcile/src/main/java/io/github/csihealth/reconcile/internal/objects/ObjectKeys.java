@@ -2,7 +2,7 @@ package io.github.csihealth.reconcile.internal.objects;
 
 import io.github.csihealth.model.Claim;
 
-/** Builds the key {@code namespace/name}, which identifies an object among those of its kind. */
+/** Identifies an object: by {@code namespace/name} among those of its kind, or by its path. */
 public final class ObjectKeys {
   private ObjectKeys() {}
 
@@ -12,5 +12,11 @@ public final class ObjectKeys {
 
   public static String key(Claim claim) {
     return key(claim.namespace(), claim.name());
+  }
+
+  /** Returns the path of the PVC's status subresource on the API server. */
+  public static String statusPath(Claim claim) {
+    String namespace = "/api/v1/namespaces/" + claim.namespace();
+    return namespace + "/persistentvolumeclaims/" + claim.name() + "/status";
   }
 }

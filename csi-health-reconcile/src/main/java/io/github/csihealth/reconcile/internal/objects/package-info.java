@@ -1,6 +1,6 @@
 /**
- * Reads fields from the JSON of Kubernetes objects, and says what their stored health means. Not
- * API; may change in any release.
+ * Reads fields from the JSON of Kubernetes objects, says what their stored health means, and builds
+ * the patch of a PVC's health annotation. Not API; may change in any release.
  *
  * <p>Tests: {@code NodeHealthControllerTest}, {@code ControllerMissingVolumeTest} and {@code
  * FreshnessTest}.

@@ -1,4 +1,4 @@
-package io.github.csihealth.reconcile.internal.claims;
+package io.github.csihealth.reconcile.internal.objects;
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPlace;
@@ -17,7 +17,7 @@ public final class StoredHealth {
    * Returns the health in the status, or else the health in this library's annotation, even if
    * annotations are disabled.
    */
-  static VolumeHealthStatus inStatusOrAnnotation(Claim claim) {
+  public static VolumeHealthStatus inStatusOrAnnotation(Claim claim) {
     return claim.healthIn(isInStatus(claim) ? HealthPlace.STATUS : HealthPlace.ANNOTATION);
   }
 }

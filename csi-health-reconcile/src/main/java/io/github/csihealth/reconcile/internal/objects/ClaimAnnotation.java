@@ -1,4 +1,4 @@
-package io.github.csihealth.reconcile.internal.claims;
+package io.github.csihealth.reconcile.internal.objects;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -24,12 +24,12 @@ public final class ClaimAnnotation {
   private ClaimAnnotation() {}
 
   /** Whether the PVC has the annotation, even if it was copied from another PVC. */
-  static boolean isPresent(Claim claim) {
+  public static boolean isPresent(Claim claim) {
     return claim.annotations().containsKey(HealthAnnotation.HEALTH);
   }
 
   /** Whether the annotation names another PVC, as after a restore. Readers then ignore it. */
-  static boolean isCopied(Claim claim) {
+  public static boolean isCopied(Claim claim) {
     return isPresent(claim) && !claim.healthByPlace().containsKey(HealthPlace.ANNOTATION);
   }
 
@@ -37,7 +37,7 @@ public final class ClaimAnnotation {
    * Whether a patch of the health annotation may depend on {@link Claim#annotations}: the PVC has
    * that annotation, or the others are so long that the health's messages may not fit beside them.
    */
-  static boolean dependsOnAnnotationsOf(Claim claim) {
+  public static boolean dependsOnAnnotationsOf(Claim claim) {
     int length = 0;
     for (Map.Entry<String, String> annotation : claim.annotations().entrySet()) {
       length += annotation.getKey().length() + annotation.getValue().length();
@@ -46,12 +46,12 @@ public final class ClaimAnnotation {
   }
 
   /** Returns the health, without its messages if they do not fit beside the other annotations. */
-  static VolumeHealthStatus shortenedToFit(Claim claim, VolumeHealthStatus health) {
+  public static VolumeHealthStatus shortenedToFit(Claim claim, VolumeHealthStatus health) {
     return fits(claim, health) ? health : health.withoutMessages();
   }
 
   /** Whether the other annotations leave room for the health, at least without its messages. */
-  static boolean hasRoomFor(Claim claim, VolumeHealthStatus health) {
+  public static boolean hasRoomFor(Claim claim, VolumeHealthStatus health) {
     return health.isHealthy() || fits(claim, health.withoutMessages());
   }
 
@@ -68,7 +68,7 @@ public final class ClaimAnnotation {
   }
 
   /** Whether the annotation has exactly this health. Without conditions, it must be absent. */
-  static boolean has(Claim claim, VolumeHealthStatus health) {
+  public static boolean has(Claim claim, VolumeHealthStatus health) {
     if (health.isHealthy()) {
       return !isPresent(claim);
     }
@@ -86,7 +86,7 @@ public final class ClaimAnnotation {
    * to the status subresource, which accepts metadata too. That needs no further permission, and
    * the rules for other updates of a PVC, such as a LimitRange, do not apply there.
    */
-  static HealthPatch patch(Claim claim, VolumeHealthStatus health) {
+  public static HealthPatch patch(Claim claim, VolumeHealthStatus health) {
     var patch = JsonNodeFactory.instance.objectNode();
     // The UID makes the API server reject the patch if the PVC was recreated.
     var metadata = patch.putObject("metadata").put("uid", claim.uid());
@@ -94,6 +94,6 @@ public final class ClaimAnnotation {
       metadata.put("resourceVersion", claim.resourceVersion());
     }
     HealthAnnotation.of(health, claim.uid()).forEach(metadata.putObject("annotations")::put);
-    return new HealthPatch(ClaimPatch.statusPathOf(claim), patch.toString());
+    return new HealthPatch(ObjectKeys.statusPath(claim), patch.toString());
   }
 }
