@@ -49,11 +49,14 @@ class CopiedAnnotationTest {
   }
 
   @Test
-  void aFaultThatReplacesACopyIsNotRetriedAsLateAsACleanup() {
+  void aFaultReplacesACopyWithoutACleanup() {
     fixture.api.disableGate();
     fixture.forbidAnnotations("");
     fixture.copyAnnotationOfAnotherPvc("data", LOST);
     fixture.reportAndSettle("data", SLOW);
+    assertThat(fixture.sent(PATCHES))
+        .as("no removal between the attempts")
+        .noneMatch(sent -> sent.request().body().contains("null"));
 
     fixture.healNetwork();
     fixture.runSeconds(30);

@@ -222,6 +222,39 @@ class ForgedAnnotationTest {
     assertThat(fixture.api.claim("data").healthByPlace()).containsOnlyKeys(ANNOTATION);
   }
 
+  @Test
+  void anAnnotationFromBeforeStartupStaysOutOfTheStatusIfItCannotBeRestored() {
+    forgeDataLoss();
+    start(/* annotates= */ true);
+    fixture.reportAndSettle("data", UNKNOWN);
+    fixture.forbidAnnotations("");
+
+    fixture.annotateByAnotherWriter("data", HEALTHY);
+    fixture.runSeconds(600);
+
+    assertThat(fixture.sent(PATCHES))
+        .isNotEmpty()
+        .allMatch(sent -> ClaimControllerFixture.isAnnotationPatch(sent.request()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDenialThatIsOverDropsNoFaultOfAnotherWriter(boolean endsWithRecovery) {
+    fixture.api.disableGate();
+    fixture.forbidAnnotations("");
+    fixture.reportAndSettle("data", withFailedCheck(SLOW));
+    if (endsWithRecovery) {
+      fixture.reportAndSettle("data", HEALTHY, UNKNOWN);
+    }
+    fixture.healNetwork();
+    fixture.runSeconds(60);
+
+    forgeDataLoss();
+    fixture.reportAndSettle("data", withFailedCheck(SLOW));
+
+    assertThat(reasonsIn(ANNOTATION)).containsExactly("Lost", "Slow");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void metricsDoNotShowAForgery(boolean annotates) {

@@ -69,13 +69,13 @@ class RemovedAnnotationTest {
   }
 
   @Test
-  void newMessagesAreNoRemovals() {
-    for (int round = 0; round < 5; round++) {
+  void newMessagesDoNotMakeASlowRemovalLookPrompt() {
+    for (int round = 0; round < 30; round++) {
       fixture.report("data", degraded("Slow:" + round));
-      fixture.runSeconds(400);
+      fixture.runNow();
+      removeAfterSeconds(60);
+      assertThat(fixture.stored("data").isHealthy()).isFalse();
     }
-
-    assertThat(fixture.warnings()).isEmpty();
   }
 
   @Test
