@@ -69,6 +69,16 @@ class RemovedAnnotationTest {
   }
 
   @Test
+  void newMessagesAreNoRemovals() {
+    for (int round = 0; round < 5; round++) {
+      fixture.report("data", degraded("Slow:" + round));
+      fixture.runSeconds(400);
+    }
+
+    assertThat(fixture.warnings()).isEmpty();
+  }
+
+  @Test
   void newMessagesDoNotMakeASlowRemovalLookPrompt() {
     for (int round = 0; round < 30; round++) {
       fixture.report("data", degraded("Slow:" + round));
