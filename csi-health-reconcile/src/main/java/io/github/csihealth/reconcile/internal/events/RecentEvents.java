@@ -27,8 +27,8 @@ final class RecentEvents {
   private final List<Entry> entries = new ArrayList<>(0);
 
   /**
-   * The name of the object that was sent last, even if it has been forgotten since. An attempt
-   * before its rejected one may have been stored, so it may still be the latest Event.
+   * The name of the Event object that was sent last. It outlasts {@link #forget}: a rejected update
+   * may be the retry of one that was stored, so that object may still be the latest Event.
    */
   private String lastSentName = "";
 
