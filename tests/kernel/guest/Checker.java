@@ -83,7 +83,7 @@ public final class Checker {
     return report.isHealthy()
         ? "Healthy"
         : Stream.<HealthCondition<?>>concat(
-                report.conditions().stream(), report.unknownConditions().stream())
+                report.faults().stream(), report.unknownConditions().stream())
             .map(each -> each.toString().replaceFirst(": (.*)", " [$1]"))
             .collect(Collectors.joining(" + "));
   }

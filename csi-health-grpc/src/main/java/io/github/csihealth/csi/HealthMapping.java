@@ -182,7 +182,7 @@ public final class HealthMapping {
   public static VolumeHealth toMessage(String volumeId, VolumeHealthReport report) {
     requireKnown(report, "volume " + volumeId);
     var message = VolumeHealth.newBuilder().setVolumeId(volumeId);
-    for (VolumeHealthCondition condition : report.conditions()) {
+    for (VolumeHealthCondition condition : report.faults()) {
       message
           .addHealthStatusesBuilder()
           .setStatus(EntryFields.toErrorType(condition.status()))
@@ -223,10 +223,10 @@ public final class HealthMapping {
   public static NodeGetStorageHealthResponse toMessage(StorageHealthReport report) {
     requireKnown(report, "the storage");
     int limit = report.isUnknown() ? MAX_BACKENDS - 1 : MAX_BACKENDS;
-    Collection<StorageBackendHealth> backends = toDistinctBackends(report.conditions());
+    Collection<StorageBackendHealth> backends = toDistinctBackends(report.faults());
     if (backends.size() > limit) {
       backends =
-          toDistinctBackends(report.conditions().stream().sorted(WORST_AND_WIDEST_FIRST).toList());
+          toDistinctBackends(report.faults().stream().sorted(WORST_AND_WIDEST_FIRST).toList());
     }
     var response =
         NodeGetStorageHealthResponse.newBuilder()

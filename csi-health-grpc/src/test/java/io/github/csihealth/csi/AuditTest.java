@@ -85,7 +85,7 @@ class AuditTest {
     driver.scriptGet("v1", degraded("v1", "Broken"));
     driver.scriptGet("v2", Status.UNAVAILABLE);
     driver.scriptPages(lastPage());
-    assertThat(fixture.poller().poll(VOLUMES, /* unhealthy= */ List.of()).get("v1").conditions())
+    assertThat(fixture.poller().poll(VOLUMES, /* unhealthy= */ List.of()).get("v1").faults())
         .hasSize(1);
     assertThat(fixture.reported()).containsExactly("v1");
     assertThat(fixture.poller().isConfirmed("v2"))

@@ -44,7 +44,7 @@ class HealthMappingTest {
     byte[] bytes = HexFormat.of().parseHex(hex.replace(" ", ""));
     VolumeHealth health =
         VolumeHealth.newBuilder().addHealthStatuses(VolumeHealthEntry.parseFrom(bytes)).build();
-    assertThat(HealthMapping.toReport(health).conditions()).singleElement().hasToString(condition);
+    assertThat(HealthMapping.toReport(health).faults()).singleElement().hasToString(condition);
   }
 
   /** CSI defines statuses from 1 to 3 at most, and 0 means that none is set. */
@@ -81,9 +81,9 @@ class HealthMappingTest {
                         .setReason("Slow"))
                 .build());
 
-    assertThat(volume.conditions()).hasSize(1);
+    assertThat(volume.faults()).hasSize(1);
     assertThat(volume.isUnknown()).isEqualTo(isUnknown);
-    assertThat(storage.conditions()).hasSize(1);
+    assertThat(storage.faults()).hasSize(1);
     assertThat(storage.isUnknown()).isEqualTo(isUnknown);
   }
 
@@ -157,7 +157,7 @@ class HealthMappingTest {
             .map(report ->
                 report.equals(VolumeHealthReport.HEALTHY)
                     ? "healthy"
-                    : "abnormal " + report.conditions().get(0).message())
+                    : "abnormal " + report.faults().get(0).message())
             .orElse("nothing");
     assertThat(parsed).as(content).isEqualTo(expected);
   }
@@ -176,7 +176,7 @@ class HealthMappingTest {
   void aStorageConditionSaysWhichVolumesItAffects(Mode mode, AccessMode expected) {
     var mount = capability(mode).setMount(VolumeCapability.MountVolume.getDefaultInstance());
 
-    assertThat(storageReport(STORAGE_DEGRADED_VALUE, mount).conditions())
+    assertThat(storageReport(STORAGE_DEGRADED_VALUE, mount).faults())
         .containsExactly(
             new StorageHealthCondition(
                 StorageHealthStatusType.STORAGE_DEGRADED,
@@ -186,7 +186,7 @@ class HealthMappingTest {
                 VolumeMode.FILESYSTEM,
                 /* lastTransitionTime= */ null));
 
-    assertThat(storageReport(STORAGE_UNREACHABLE_VALUE, blockCapability(mode)).conditions())
+    assertThat(storageReport(STORAGE_UNREACHABLE_VALUE, blockCapability(mode)).faults())
         .containsExactly(
             new StorageHealthCondition(
                 StorageHealthStatusType.STORAGE_UNREACHABLE,
@@ -202,7 +202,7 @@ class HealthMappingTest {
     var backend =
         StorageBackendHealth.newBuilder().setStatusValue(STORAGE_DEGRADED_VALUE).setReason("Slow");
     var response = NodeGetStorageHealthResponse.newBuilder().addBackendHealth(backend).build();
-    assertThat(HealthMapping.toReport(response).conditions())
+    assertThat(HealthMapping.toReport(response).faults())
         .containsExactly(
             new StorageHealthCondition(StorageHealthStatusType.STORAGE_DEGRADED, "Slow", ""));
   }
@@ -244,7 +244,7 @@ class HealthMappingTest {
             entry(NO_STATUS, "HealthUnknown", ""));
 
     VolumeHealthReport report = HealthMapping.toReport(message);
-    assertThat(report.conditions()).singleElement().hasToString("Degraded/Slow");
+    assertThat(report.faults()).singleElement().hasToString("Degraded/Slow");
     assertThat(report.isUnknown()).isTrue();
   }
 

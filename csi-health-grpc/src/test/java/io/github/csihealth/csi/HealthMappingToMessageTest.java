@@ -89,7 +89,7 @@ class HealthMappingToMessageTest {
         HealthMapping.toMessage(
             StorageHealthReport.of(pathLost(/* accessMode= */ null, VolumeMode.BLOCK)));
 
-    assertThat(HealthMapping.toReport(message).conditions())
+    assertThat(HealthMapping.toReport(message).faults())
         .containsExactly(
             pathLost(AccessMode.READ_WRITE_ONCE, VolumeMode.BLOCK),
             pathLost(AccessMode.READ_ONLY_MANY, VolumeMode.BLOCK),
@@ -140,7 +140,7 @@ class HealthMappingToMessageTest {
 
     var message = HealthMapping.toMessage(StorageHealthReport.of(conditions));
 
-    assertThat(HealthMapping.toReport(message).conditions()).hasSize(16).contains(ofAllVolumes);
+    assertThat(HealthMapping.toReport(message).faults()).hasSize(16).contains(ofAllVolumes);
   }
 
   @Test
@@ -179,7 +179,7 @@ class HealthMappingToMessageTest {
                 VolumeHealthReport.of(VolumeHealthCondition.abnormal(""))));
     VolumeHealthReport received = HealthMapping.toReport(HealthMapping.toMessage("v1", partial));
     assertThat(received.isUnknown()).isTrue();
-    assertThat(received.conditions()).isEqualTo(partial.conditions());
+    assertThat(received.faults()).isEqualTo(partial.faults());
   }
 
   private static StorageHealthCondition pathLost(AccessMode accessMode, VolumeMode volumeMode) {

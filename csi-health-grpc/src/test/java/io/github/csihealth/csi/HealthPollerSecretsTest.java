@@ -99,7 +99,7 @@ class HealthPollerSecretsTest {
   void secretsAreRedactedOnEveryPage() {
     driver.scriptPages(
         page("t1"), lastPage(health("v1", entry(DEGRADED_VALUE, "Denied", "with secret-of-all"))));
-    assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY).get("v1").conditions())
+    assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY).get("v1").faults())
         .hasToString("[Degraded/Denied: with ***]");
   }
 
@@ -279,7 +279,7 @@ class HealthPollerSecretsTest {
     driver.scriptPages(
         page("t1", health("v1", entry(DEGRADED_VALUE, "A", "with secret-of-all"))),
         Status.INTERNAL);
-    assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY).get("v1").conditions())
+    assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY).get("v1").faults())
         .hasToString("[Degraded/A: with ***]");
   }
 
@@ -292,7 +292,7 @@ class HealthPollerSecretsTest {
     poller = poller.withSecrets(volume -> Map.of("password", passwords.get(volume)));
 
     assertThat(poller.poll(List.of("v1", "v2"), NONE_UNHEALTHY).values())
-        .extracting(report -> report.conditions().toString())
+        .extracting(report -> report.faults().toString())
         .containsExactly("[Degraded/A: ***]", "[Degraded/A: ***]");
   }
 }

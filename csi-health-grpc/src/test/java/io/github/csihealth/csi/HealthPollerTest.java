@@ -255,7 +255,7 @@ class HealthPollerTest {
       driver.scriptPages(page("t1", degraded("v1", "A")), Status.UNAVAILABLE);
       VolumeHealthReport report = poller.poll(List.of("v1"), NONE_UNHEALTHY).get("v1");
       assertThat(report.isUnknown()).isTrue();
-      assertThat(report.conditions()).isEqualTo(A.conditions());
+      assertThat(report.faults()).isEqualTo(A.faults());
     }
 
     @Test

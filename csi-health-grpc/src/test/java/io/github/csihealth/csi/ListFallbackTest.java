@@ -243,7 +243,7 @@ class ListFallbackTest {
     driver.scriptPages(
         page("t1", degraded("v1", "A")), Status.INTERNAL,
         page("t1", degraded("v1", "B")), Status.INTERNAL);
-    assertThat(poller.poll(VOLUMES, /* unhealthy= */ List.of()).get("v1").conditions()).hasSize(2);
+    assertThat(poller.poll(VOLUMES, /* unhealthy= */ List.of()).get("v1").faults()).hasSize(2);
   }
 
   /**
@@ -256,7 +256,7 @@ class ListFallbackTest {
     driver.scriptGet("v1", Status.INTERNAL);
     driver.scriptPages(page("t1", degraded("v1", "B")), code.toStatus());
     VolumeHealthReport report = poller.poll(VOLUMES, /* unhealthy= */ List.of("v1")).get("v1");
-    assertThat(report.conditions()).extracting(VolumeHealthCondition::reason).containsExactly("B");
+    assertThat(report.faults()).extracting(VolumeHealthCondition::reason).containsExactly("B");
     assertThat(report.isUnknown()).isTrue();
     assertThat(poller.isConfirmed("v1")).isFalse();
   }
@@ -268,7 +268,7 @@ class ListFallbackTest {
     driver.scriptGets(VOLUMES, volume -> Status.INTERNAL);
     driver.scriptPages(legacyPage("t1", legacyAbnormal("v1", "full")), Status.INTERNAL);
     VolumeHealthReport report = poller.poll(VOLUMES, /* unhealthy= */ List.of("v1")).get("v1");
-    assertThat(report.conditions()).singleElement().asString().contains("full");
+    assertThat(report.faults()).singleElement().asString().contains("full");
     assertThat(report.isUnknown()).isTrue();
   }
 
@@ -279,7 +279,7 @@ class ListFallbackTest {
     driver.scriptGet("v1", HealthMapping.toMessage("v1", PartialReports.ofVolume(faults("A"))));
     driver.scriptPages(page("t1", degraded("v1", "B")), Status.INTERNAL);
     VolumeHealthReport report = publishing.poll(List.of("v1"), List.of("v1")).get("v1");
-    assertThat(report.conditions()).isEqualTo(faults("A", "B"));
+    assertThat(report.faults()).isEqualTo(faults("A", "B"));
     assertThat(report.isUnknown()).isTrue();
     assertThat(published).containsExactly(report);
   }

@@ -130,7 +130,7 @@ class NoFaultVanishesFromAPollTest {
       var report =
           HealthPoller.on(driver.channel).poll(List.of(ID), /* unhealthy= */ List.of()).get(ID);
 
-      assertThat(report.conditions()).singleElement().asString().contains("Offline");
+      assertThat(report.faults()).singleElement().asString().contains("Offline");
     }
   }
 
@@ -140,8 +140,8 @@ class NoFaultVanishesFromAPollTest {
    */
   private static <C extends HealthCondition<C>> void assertKeptOrNamed(
       List<C> faults, Extras extras, HealthReport<C> report) {
-    Faults.assertNoMilderStays(faults, report.conditions());
-    List<C> lost = Faults.lost(faults, report.conditions());
+    Faults.assertNoMilderStays(faults, report.faults());
+    List<C> lost = Faults.lost(faults, report.faults());
     Faults.requireLossesInSomeTries(lost);
     boolean namesALoss = report.problems().toString().contains("only the worst 16");
     assertThat(namesALoss).isEqualTo(!lost.isEmpty());

@@ -78,7 +78,7 @@ class NodeHealthPollerSecretsTest {
     if (storageCallFails) {
       storageResponse = Status.INTERNAL;
     }
-    assertThat(poll(List.of(VOLUME)).volumes().get(VOLUME).conditions())
+    assertThat(poll(List.of(VOLUME)).volumes().get(VOLUME).faults())
         .hasToString("[Degraded/A: got ***]");
   }
 

@@ -26,6 +26,14 @@ public sealed interface Health<C extends HealthCondition<C>>
    */
   List<C> conditions();
 
+  /**
+   * Returns the adverse conditions, most severe first. There are some exactly if the {@link #state}
+   * is {@code UNHEALTHY}.
+   */
+  default List<C> faults() {
+    return conditions().stream().filter(HealthCondition::isKnown).toList();
+  }
+
   /** Returns whether the health is unhealthy, unknown, not reported or explicitly healthy. */
   HealthState state();
 

@@ -51,10 +51,10 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
               StorageHealthStatusType.UNKNOWN, FAILED_CHECK_REASON, /* message= */ ""));
 
   private StorageHealthReport(
-      List<StorageHealthCondition> conditions,
+      List<StorageHealthCondition> faults,
       List<StorageHealthCondition> unknown,
       List<String> problems) {
-    super(conditions, unknown, problems);
+    super(faults, unknown, problems);
   }
 
   /** Returns a report of these conditions, by the rules of {@link #of(List)}. */
@@ -107,7 +107,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
     if (!isUnknown() || earlier == null) {
       return this;
     }
-    StorageHealthReport known = of(SortedConditions.union(conditions(), earlier.conditions()));
+    StorageHealthReport known = of(SortedConditions.union(faults(), earlier.faults()));
     StorageHealthReport unknown = of(unknownConditions());
     return combine(List.of(known, unknown)); // Unlike of(), this keeps unrecognized statuses.
   }
@@ -129,7 +129,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
    */
   public boolean hasAtLeast(StorageHealthStatusType severity) {
     StorageHealthStatusType.checkIsSeverity(severity);
-    return conditions().stream().anyMatch(condition -> condition.status().isAtLeast(severity));
+    return faults().stream().anyMatch(condition -> condition.status().isAtLeast(severity));
   }
 
   /**

@@ -197,7 +197,7 @@ class JacksonTest {
             JACKSON_2.readValue(json, expected.getClass()),
             JACKSON_3.readValue(json, expected.getClass()))) {
       assertThat(read.state()).isEqualTo(expected.state());
-      assertThat(read.conditions()).isEqualTo(expected.conditions());
+      assertThat(read.faults()).isEqualTo(expected.faults());
       assertThat(read.unknownConditions())
           .isEqualTo(expected.unknownConditions())
           .hasToString(expected.unknownConditions().toString()); // equals ignores statusText.

@@ -81,13 +81,12 @@ class NoFaultVanishesFromReportsTest {
 
   private static <C extends HealthCondition<C>> List<C> faultsOf(
       HealthReport<C> one, HealthReport<C> other) {
-    return ImmutableList.copyOf(Iterables.concat(one.conditions(), other.conditions()));
+    return ImmutableList.copyOf(Iterables.concat(one.faults(), other.faults()));
   }
 
   private static <C extends HealthCondition<C>> void assertKeptOrNamed(
       List<C> in, HealthReport<C> report) {
-    Faults.assertWorstStay(
-        in.stream().filter(HealthCondition::isKnown).toList(), report.conditions());
+    Faults.assertWorstStay(in.stream().filter(HealthCondition::isKnown).toList(), report.faults());
     boolean hasNoRoomForMoreProblems = report.problems().size() == MAX_PROBLEMS;
     for (C lost : Faults.lost(in, report.all())) {
       if (lost.isKnown()) {

@@ -23,7 +23,7 @@ class StorageHealthReportTest {
     var many = condition(AccessMode.READ_WRITE_MANY, VolumeMode.FILESYSTEM);
     var block = condition(AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK);
     StorageHealthReport report = StorageHealthReport.of(block, many, once, FOR_ALL_MODES, many);
-    assertThat(report.conditions()).containsExactly(FOR_ALL_MODES, once, many, block);
+    assertThat(report.faults()).containsExactly(FOR_ALL_MODES, once, many, block);
     assertThat(report.problems()).containsExactly("reported more than once: " + many);
   }
 
@@ -33,7 +33,7 @@ class StorageHealthReportTest {
     StorageHealthReport report =
         StorageHealthReport.of(
             condition(AccessMode.UNKNOWN, null), condition(null, VolumeMode.UNKNOWN), unreachable);
-    assertThat(report.conditions()).containsExactly(unreachable);
+    assertThat(report.faults()).containsExactly(unreachable);
     assertThat(report.problems()).hasSize(2);
     assertThat(report.isUnknown()).isFalse();
   }
@@ -54,7 +54,7 @@ class StorageHealthReportTest {
   void aFailedCheckMakesTheResultUnknownAndKeepsWhatOthersFound() {
     var result = StorageHealthReport.combine(List.of(StorageHealthReport.UNKNOWN, SLOW));
     assertThat(result.isUnknown()).isTrue();
-    assertThat(result.conditions()).isEqualTo(SLOW.conditions());
+    assertThat(result.faults()).isEqualTo(SLOW.faults());
     assertThat(StorageHealthReport.combine(List.of(StorageHealthReport.HEALTHY, SLOW)))
         .isEqualTo(SLOW);
   }
@@ -80,7 +80,7 @@ class StorageHealthReportTest {
         StorageHealthReport.combine(
             List.of(StorageHealthReport.of(now), StorageHealthReport.UNKNOWN));
 
-    assertThat(partial.after(SLOW).conditions()).containsExactly(now);
+    assertThat(partial.after(SLOW).faults()).containsExactly(now);
   }
 
   @Test
@@ -91,14 +91,14 @@ class StorageHealthReportTest {
     var reported = new ArrayList<>(List.of(FOR_ALL_MODES));
     reported.addAll(sixteen);
 
-    assertThat(StorageHealthReport.of(reported).conditions()).isEqualTo(sixteen);
+    assertThat(StorageHealthReport.of(reported).faults()).isEqualTo(sixteen);
   }
 
   @Test
   void onlyAKnownReportClearsEarlierConditions() {
     assertThat(StorageHealthReport.HEALTHY.after(SLOW)).isEqualTo(StorageHealthReport.HEALTHY);
     StorageHealthReport merged = StorageHealthReport.UNKNOWN.after(SLOW);
-    assertThat(merged.conditions()).isEqualTo(SLOW.conditions());
+    assertThat(merged.faults()).isEqualTo(SLOW.faults());
     assertThat(merged.isUnknown()).isTrue();
   }
 
@@ -122,14 +122,14 @@ class StorageHealthReportTest {
 
   @Test
   void aFailedCheckBesideAFaultIsKeptButAnUnrecognizedStatusIsNot() {
-    var slow = SLOW.conditions().getFirst();
+    var slow = SLOW.faults().getFirst();
     var failed = new StorageHealthCondition(StorageHealthStatusType.UNKNOWN, "Timeout", "");
     var novel =
         new StorageHealthCondition(
             StorageHealthStatusType.UNKNOWN, "Timeout", "", null, null, null, "Frozen");
 
     var report = StorageHealthReport.of(novel, slow, failed);
-    assertThat(report.conditions()).containsExactly(slow);
+    assertThat(report.faults()).containsExactly(slow);
     assertThat(report.unknownConditions()).containsExactly(failed);
     assertThat(StorageHealthReport.of(novel, slow).isUnknown()).isFalse();
   }

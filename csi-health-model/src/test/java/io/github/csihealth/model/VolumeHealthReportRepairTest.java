@@ -35,7 +35,7 @@ class VolumeHealthReportRepairTest {
 
   @Property
   void whateverIsReportedCanBeWritten(@ForAll("conditions") List<VolumeHealthCondition> reported) {
-    List<VolumeHealthCondition> conditions = VolumeHealthReport.of(reported).conditions();
+    List<VolumeHealthCondition> conditions = VolumeHealthReport.of(reported).faults();
     assertThat(conditions).hasSizeLessThanOrEqualTo(16).isSorted();
     assertThat(conditions.stream().map(c -> c.status() + "/" + c.reason())).doesNotHaveDuplicates();
     assertThat(conditions)
@@ -60,9 +60,9 @@ class VolumeHealthReportRepairTest {
 
   @Property
   void aValidReportStaysAsItIs(@ForAll("conditions") List<VolumeHealthCondition> reported) {
-    List<VolumeHealthCondition> valid = VolumeHealthReport.of(reported).conditions();
+    List<VolumeHealthCondition> valid = VolumeHealthReport.of(reported).faults();
     VolumeHealthReport again = VolumeHealthReport.of(valid);
-    assertThat(again.conditions()).isEqualTo(valid);
+    assertThat(again.faults()).isEqualTo(valid);
     assertThat(again.problems()).isEmpty();
   }
 
@@ -70,7 +70,7 @@ class VolumeHealthReportRepairTest {
   void distinctReasonsStayDistinct(@ForAll("reasons") @UniqueElements List<String> reasons) {
     var reported =
         reasons.stream().limit(16).map(r -> new VolumeHealthCondition(DEGRADED, r, "")).toList();
-    assertThat(VolumeHealthReport.of(reported).conditions()).hasSameSizeAs(reported);
+    assertThat(VolumeHealthReport.of(reported).faults()).hasSameSizeAs(reported);
   }
 
   @Provide
@@ -104,7 +104,7 @@ class VolumeHealthReportRepairTest {
   @ValueSource(strings = {"PathLost", "path_lost", "A:B", "A,B_", "x"})
   void aReasonThatTheApiServerAcceptsStays(String reason) {
     VolumeHealthReport report = VolumeHealthReport.of(degraded(reason, "m"));
-    assertThat(report.conditions()).containsExactly(degraded(reason, "m"));
+    assertThat(report.faults()).containsExactly(degraded(reason, "m"));
     assertThat(report.problems()).isEmpty();
   }
 
@@ -119,14 +119,13 @@ class VolumeHealthReportRepairTest {
   })
   void aReasonThatTheApiServerRefusesIsRewritten(String reason, String written) {
     VolumeHealthReport report = VolumeHealthReport.of(degraded(reason, ""));
-    assertThat(report.conditions()).containsExactly(degraded(written, ""));
+    assertThat(report.faults()).containsExactly(degraded(written, ""));
     assertThat(report.problems()).singleElement().asString().contains("invalid reason", written);
   }
 
   @Test
   void aReasonThatIsTooLongKeepsItsStartBeforeAHash() {
-    String reason =
-        VolumeHealthReport.of(degraded("x".repeat(257), "")).conditions().get(0).reason();
+    String reason = VolumeHealthReport.of(degraded("x".repeat(257), "")).faults().get(0).reason();
     assertThat(reason).hasSize(256).startsWith("x".repeat(256 - "_12345678".length()) + "_");
   }
 
@@ -139,9 +138,7 @@ class VolumeHealthReportRepairTest {
   void reasonsThatDifferOnlyBeyondTheLimitStayDifferent() {
     String start = "x".repeat(256);
 
-    assertThat(
-            VolumeHealthReport.of(degraded(start + "a", ""), degraded(start + "b", ""))
-                .conditions())
+    assertThat(VolumeHealthReport.of(degraded(start + "a", ""), degraded(start + "b", "")).faults())
         .hasSize(2);
   }
 
@@ -171,7 +168,7 @@ class VolumeHealthReportRepairTest {
   /** Returns the message as a report keeps it, and asserts that any change is one problem. */
   private static String checkedRepairOf(String message) {
     VolumeHealthReport report = VolumeHealthReport.of(degraded("A", message));
-    String written = report.conditions().get(0).message();
+    String written = report.faults().get(0).message();
     assertThat(report.problems()).hasSize(written.equals(message) ? 0 : 1);
     return written;
   }
@@ -184,7 +181,7 @@ class VolumeHealthReportRepairTest {
       var large = degraded("PathLost", messages.get(1));
       for (var report :
           List.of(VolumeHealthReport.of(small, large), VolumeHealthReport.of(large, small))) {
-        assertThat(report.conditions()).containsExactly(small);
+        assertThat(report.faults()).containsExactly(small);
         assertThat(report.problems()).containsExactly("reported more than once: " + large);
       }
     }
@@ -193,7 +190,7 @@ class VolumeHealthReportRepairTest {
   @Test
   void sixteenConditionsAreNoProblem() {
     var report = VolumeHealthReport.of(sixteenDegraded());
-    assertThat(report.conditions()).isEqualTo(sixteenDegraded());
+    assertThat(report.faults()).isEqualTo(sixteenDegraded());
     assertThat(report.problems()).isEmpty();
   }
 
@@ -203,7 +200,7 @@ class VolumeHealthReportRepairTest {
     var lost = new VolumeHealthCondition(DATA_LOSS, "Z", "");
     reported.add(lost);
     VolumeHealthReport report = VolumeHealthReport.of(reported);
-    assertThat(report.conditions())
+    assertThat(report.faults())
         .hasSize(16)
         .startsWith(lost)
         .doesNotContain(degraded("R25", "")); // The last of the sixteen.

@@ -393,7 +393,7 @@ class ReplacementDecisionOutageTest {
   @ParameterizedTest
   @CsvSource({"64, INCOMPLETE_VIEW", "65, OUTAGE"})
   void moreFailuresInANamespaceThanAPodHasVolumesCostNoRequest(int failures, Reason reason) {
-    String health = new VolumeHealthStatus(OFFLINE.conditions(), shop.now()).toJson();
+    String health = new VolumeHealthStatus(OFFLINE.faults(), shop.now()).toJson();
     // The remaining failure is that of data-db-0.
     for (int i = 1; i < failures; i++) {
       shop.put(

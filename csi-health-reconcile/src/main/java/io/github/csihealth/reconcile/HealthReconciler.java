@@ -245,9 +245,9 @@ public final class HealthReconciler {
       KubernetesVersion version,
       UnaryOperator<C> storable) {
     if (!report.isUnknown()) {
-      return report.conditions();
+      return report.faults();
     }
-    if (!report.conditions().isEmpty()) {
+    if (!report.faults().isEmpty()) {
       return report.addedTo(stored.conditions()); // The report is unknown only in part.
     }
     // The report is wholly unknown. v1.37 cannot store that, and it clears no adverse condition.

@@ -206,7 +206,7 @@ public final class RecoveryTracker {
       failedListsInARow++;
       omittedByPreviousList = ImmutableSet.of();
       entries.forEach((volume, entry) -> {
-        if (!entry.conditions().isEmpty()) {
+        if (!entry.faults().isEmpty()) {
           var partlyUnknown =
               VolumeHealthReport.combine(List.of(entry, VolumeHealthReport.UNKNOWN));
           partial.merge(volume, partlyUnknown, VolumeHealthReport::plus);

@@ -68,12 +68,12 @@ class AnnotationPatchForTest {
     for (var report : List.of(LOST, LOST, UNRECOGNIZED)) {
       store(report, version);
       assertThat(claim().healthIn(ANNOTATION))
-          .isEqualTo(new VolumeHealthStatus(LOST.conditions(), T0.plusSeconds(60)));
+          .isEqualTo(new VolumeHealthStatus(LOST.faults(), T0.plusSeconds(60)));
     }
     store(withFailedCheck(SLOW), version);
-    assertThat(claim().health().conditions()).isEqualTo(LOST.plus(SLOW).conditions());
+    assertThat(claim().health().conditions()).isEqualTo(LOST.plus(SLOW).faults());
     store(SLOW, version);
-    assertThat(claim().health().conditions()).isEqualTo(SLOW.conditions());
+    assertThat(claim().health().conditions()).isEqualTo(SLOW.faults());
     store(HEALTHY, version);
     assertThat(api.addedAnnotations("data")).isEmpty();
   }
@@ -86,7 +86,7 @@ class AnnotationPatchForTest {
 
     for (var report : List.of(LOST, SLOW)) {
       store(report, version);
-      assertThat(claim().healthIn(STATUS).conditions()).isEqualTo(report.conditions());
+      assertThat(claim().healthIn(STATUS).conditions()).isEqualTo(report.faults());
       assertThat(api.addedAnnotations("data")).isEmpty();
     }
   }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
  */
 class ClientThatDropsHealthTest {
   private static final VolumeHealthStatus SLOW =
-      new VolumeHealthStatus(degraded("Slow").conditions(), T0);
+      new VolumeHealthStatus(degraded("Slow").faults(), T0);
 
   private final WriterFixture fixture = new WriterFixture();
   private final SinglePvc pvc = fixture.pvc;

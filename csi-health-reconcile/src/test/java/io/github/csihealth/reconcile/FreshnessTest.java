@@ -183,7 +183,7 @@ class FreshnessTest {
     fixture.respondTo(LEASES, FakeApiServer.status(403));
     fixture.report("other", SLOW);
     fixture.runSeconds(300);
-    assertThat(fixture.stored("other").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.stored("other").conditions()).isEqualTo(SLOW.faults());
     assertThat(fixture.onlyWarning()).contains("get, create and update on leases");
   }
 

@@ -20,7 +20,7 @@ class HealthChangeTest {
   private static final Instant T1 = T0.plusSeconds(60);
 
   private static VolumeHealthStatus stored(VolumeHealthReport report, Instant since) {
-    return new VolumeHealthStatus(report.conditions(), since);
+    return new VolumeHealthStatus(report.faults(), since);
   }
 
   @Test

@@ -44,7 +44,7 @@ class HealthReconcilerTest {
   private static final Instant T1 = T0.plusSeconds(60);
 
   private static VolumeHealthStatus statusOf(VolumeHealthReport report, Instant since) {
-    return new VolumeHealthStatus(report.conditions(), since);
+    return new VolumeHealthStatus(report.faults(), since);
   }
 
   @Test
@@ -394,7 +394,7 @@ class HealthReconcilerTest {
     VolumeHealthStatus next = reconcile(stored, UNRECOGNIZED, T1, version);
     assertThat(next.isReportedHealthy()).isFalse();
     assertThat(next.conditions().stream().filter(VolumeHealthCondition::isKnown).toList())
-        .isEqualTo(report.conditions());
+        .isEqualTo(report.faults());
     assertThat(reconcile(next, UNRECOGNIZED, T1.plusSeconds(1), version)).isSameAs(next);
   }
 }

@@ -80,7 +80,7 @@ class PatchForTest {
     for (var report :
         List.of(VolumeHealthReport.of(OFFLINE), VolumeHealthReport.of(SLOW), HEALTHY)) {
       assertThat(store(report, version)).isTrue();
-      assertThat(claim().health().conditions()).isEqualTo(report.conditions());
+      assertThat(claim().health().conditions()).isEqualTo(report.faults());
       assertThat(store(report, version)).isFalse();
     }
     assertThat(claim().health().isReportedHealthy()).isEqualTo(version != V1_37);

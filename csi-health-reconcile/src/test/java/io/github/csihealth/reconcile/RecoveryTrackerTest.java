@@ -58,7 +58,7 @@ class RecoveryTrackerTest {
   }
 
   private static void assertPartlyUnknown(VolumeHealthReport report, VolumeHealthReport found) {
-    assertThat(report.conditions()).isEqualTo(found.conditions());
+    assertThat(report.faults()).isEqualTo(found.faults());
     assertThat(report.isUnknown()).as("unknown, so that stored conditions stay").isTrue();
   }
 

@@ -36,7 +36,7 @@ class SendTest {
   void sendStoresThePatchThroughTheSender() {
     assertThat(fixture.planAt(0, degraded("Slow")).sendInline(this::store))
         .isEqualTo(Plan.done(Reason.STORED));
-    assertThat(pvc.health().conditions()).isEqualTo(degraded("Slow").conditions());
+    assertThat(pvc.health().conditions()).isEqualTo(degraded("Slow").faults());
   }
 
   @Test

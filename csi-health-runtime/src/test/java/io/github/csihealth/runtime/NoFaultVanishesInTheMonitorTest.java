@@ -122,7 +122,7 @@ class NoFaultVanishesInTheMonitorTest {
    * the status and the reason, and ignores the message.
    */
   private static boolean isAmong(VolumeHealthCondition fault, List<VolumeHealthCondition> stored) {
-    return VolumeHealthReport.of(fault).conditions().stream()
+    return VolumeHealthReport.of(fault).faults().stream()
         .anyMatch(repaired -> stored.stream().anyMatch(kept -> kept.compareTo(repaired) == 0));
   }
 

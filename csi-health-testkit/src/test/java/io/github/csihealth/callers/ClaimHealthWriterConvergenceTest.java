@@ -48,8 +48,7 @@ class ClaimHealthWriterConvergenceTest {
                 && volume.volume().driver().equals(cluster.driver())
                 && !volume.report().isUnknown();
         assertThat(Claim.parse(claimJson(server, volume)).health().conditions())
-            .isEqualTo(
-                isWritten ? volume.report().conditions() : volume.claim().health().conditions());
+            .isEqualTo(isWritten ? volume.report().faults() : volume.claim().health().conditions());
       }
     }
   }

@@ -75,7 +75,7 @@ class NodeHealthControllerTest {
     reportAndRunASecond(FULL, HEALTHY);
     restartController();
     reportAndRunASecond(FULL, HEALTHY);
-    assertThat(annotatedHealth()).isEqualTo(new VolumeHealthStatus(FULL.conditions(), T0));
+    assertThat(annotatedHealth()).isEqualTo(new VolumeHealthStatus(FULL.faults(), T0));
     assertThat(patchCount()).isEqualTo(1);
     restartController();
     reportAndRunASecond(HEALTHY, HEALTHY);
@@ -107,7 +107,7 @@ class NodeHealthControllerTest {
       reportAndRunASecond(mount, HEALTHY);
     }
     assertThat(controller.earlierWarning(uid, "data"))
-        .isEqualTo(new VolumeHealthStatus(FULL.conditions(), T0));
+        .isEqualTo(new VolumeHealthStatus(FULL.faults(), T0));
     assertThat(eventMessages()).hasSize(1);
     reportAndRunASecond(HEALTHY, HEALTHY);
     assertThat(eventMessages()).last().asString().endsWith("has no condition");
@@ -183,10 +183,10 @@ class NodeHealthControllerTest {
     restartController();
     reportAndRunASecond(FULL, UNKNOWN);
     reportAndRunASecond(HEALTHY, UNKNOWN);
-    assertThat(annotatedHealth().conditions()).isEqualTo(STALE.conditions());
+    assertThat(annotatedHealth().conditions()).isEqualTo(STALE.faults());
     reportAndRunASecond(FULL, HEALTHY);
     reportAndRunASecond(UNKNOWN, UNKNOWN);
-    assertThat(annotatedHealth().conditions()).isEqualTo(FULL.conditions());
+    assertThat(annotatedHealth().conditions()).isEqualTo(FULL.faults());
     reportAndRunASecond(HEALTHY, UNKNOWN);
     assertThat(annotatedHealth().conditions()).isEmpty();
   }
@@ -199,7 +199,7 @@ class NodeHealthControllerTest {
 
     runSeconds(5 * 60); // The interval between updates that change only messages.
     assertThat(annotatedHealth())
-        .isEqualTo(new VolumeHealthStatus(MountFault.FULL.report("try 19").conditions(), T0));
+        .isEqualTo(new VolumeHealthStatus(MountFault.FULL.report("try 19").faults(), T0));
   }
 
   @Test
@@ -269,7 +269,7 @@ class NodeHealthControllerTest {
     controller.observeCsiNode(get("csinodes", "", "node"));
     // These two writes outdate what the controller has observed, so its patches conflict.
     server.setStorageHealth("node", "other", down);
-    server.setPodHealth("shop", "web", "logs", T0, STALE.conditions().get(0));
+    server.setPodHealth("shop", "web", "logs", T0, STALE.faults().get(0));
     controller.reportStorage("disk", StorageHealthReport.of(down), now);
     controller.reportStorage("disk", StorageHealthReport.UNKNOWN, now);
     controller.reportStorage("unregistered", StorageHealthReport.of(down), now);
@@ -277,7 +277,7 @@ class NodeHealthControllerTest {
     runSeconds(10);
     assertThat(pod().volumeHealth())
         .containsKey("logs")
-        .containsEntry("data", new VolumeHealthStatus(FULL.conditions(), T0));
+        .containsEntry("data", new VolumeHealthStatus(FULL.faults(), T0));
     assertThat(server.csiNode("node").storageHealth())
         .containsOnlyKeys("disk", "other")
         .containsEntry("disk", new StorageHealthStatus(List.of(down.since(T0))));
@@ -327,7 +327,7 @@ class NodeHealthControllerTest {
       runSeconds(SECONDS_TO_SETTLE);
       assertThat(annotatedHealth().conditions())
           .as("history %d", history)
-          .isEqualTo(truth.conditions());
+          .isEqualTo(truth.faults());
       assertThat(eventMessages())
           .last()
           .asString()

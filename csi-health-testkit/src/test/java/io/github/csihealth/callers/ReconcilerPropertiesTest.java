@@ -151,13 +151,12 @@ class ReconcilerPropertiesTest implements UpdatesOfV138 {
     if (!report.isUnknown()) {
       assertThat(actual)
           .as("a known report replaces the stored conditions")
-          .isEqualTo(withoutTimes(worst16(report.conditions().stream())));
-    } else if (!report.conditions().isEmpty()) {
+          .isEqualTo(withoutTimes(worst16(report.faults().stream())));
+    } else if (!report.faults().isEmpty()) {
       Stream<C> storedFaults = stored.conditions().stream().filter(HealthCondition::isKnown);
       assertThat(actual)
           .as("a partly unknown report adds its faults to the stored ones")
-          .isEqualTo(
-              withoutTimes(worst16(Stream.concat(report.conditions().stream(), storedFaults))));
+          .isEqualTo(withoutTimes(worst16(Stream.concat(report.faults().stream(), storedFaults))));
     } else if (version == V1_37 || stored.state() == HealthState.UNHEALTHY) {
       assertThat(actual)
           .as("an unknown report clears no fault, and v1.37 cannot store it")

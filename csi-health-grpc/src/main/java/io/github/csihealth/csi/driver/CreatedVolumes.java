@@ -42,7 +42,7 @@ final class CreatedVolumes {
   }
 
   static boolean isDeletion(VolumeHealthReport report) {
-    return report.conditions().stream().anyMatch(fault -> fault.reason().equals(NOT_FOUND));
+    return report.faults().stream().anyMatch(fault -> fault.reason().equals(NOT_FOUND));
   }
 
   /**

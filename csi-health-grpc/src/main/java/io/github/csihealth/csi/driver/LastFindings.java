@@ -42,7 +42,7 @@ final class LastFindings<K, R extends HealthReport<?>> {
     if (report.isHealthy()) {
       forget(key);
     }
-    if (report.conditions().isEmpty()) {
+    if (report.faults().isEmpty()) {
       // The report is healthy or wholly unknown. A wholly unknown report fails the RPC, so the
       // caller keeps its stored conditions without any repetition.
       return report;

@@ -96,7 +96,7 @@ final class ListedFindings {
   }
 
   private static boolean hasFault(VolumeHealthReport report) {
-    return !report.conditions().isEmpty();
+    return !report.faults().isEmpty();
   }
 
   /**

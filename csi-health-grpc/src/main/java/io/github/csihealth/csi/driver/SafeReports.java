@@ -28,8 +28,7 @@ import java.util.regex.Pattern;
  * make the report valid. They also mark a failed check. A report with a failed check is <em>wholly
  * unknown</em> if it holds nothing else, and <em>partly unknown</em> if other checks found faults.
  *
- * <p>Only a report's {@code conditions()} are redacted. Its {@code unknownConditions()} are never
- * sent.
+ * <p>Only a report's {@code faults()} are redacted. Its {@code unknownConditions()} are never sent.
  */
 final class SafeReports {
 
@@ -103,7 +102,7 @@ final class SafeReports {
 
   /** Returns a volume's report without secrets, and logs its repairs and truncations. */
   VolumeHealthReport sanitizeVolume(String volumeId, VolumeHealthReport report) {
-    var conditions = redactConditions(report.conditions(), report.problems());
+    var conditions = redactConditions(report.faults(), report.problems());
     // A wholly unknown report needs no changes, so logProblems would clear the volume's logged
     // problem. But a failed check does not show that the problem is gone.
     boolean isWhollyUnknown = report.equals(VolumeHealthReport.UNKNOWN);
@@ -112,7 +111,7 @@ final class SafeReports {
       List<String> ofUnknown = VolumeHealthReport.of(report.unknownConditions()).problems();
       logProblems(volumeId, problems, ofUnknown, conditions);
     }
-    if (conditions.equals(report.conditions())) {
+    if (conditions.equals(report.faults())) {
       return report;
     }
     boolean hasFailedCheck = report.isUnknown();
@@ -121,14 +120,14 @@ final class SafeReports {
 
   /** Does for the storage's report what {@link #sanitizeVolume} does for a volume's. */
   StorageHealthReport sanitizeStorage(StorageHealthReport report) {
-    var conditions = redactConditions(report.conditions(), report.problems());
+    var conditions = redactConditions(report.faults(), report.problems());
     boolean isWhollyUnknown = report.equals(StorageHealthReport.UNKNOWN);
     if (!isWhollyUnknown) {
       List<String> problems = problemsExcept(STORAGE_FAILURE_MARKER, report);
       List<String> ofUnknown = StorageHealthReport.of(report.unknownConditions()).problems();
       logProblems(ProblemLog.NO_VOLUME, problems, ofUnknown, conditions);
     }
-    if (conditions.equals(report.conditions())) {
+    if (conditions.equals(report.faults())) {
       return report;
     }
     boolean hasFailedCheck = report.isUnknown();

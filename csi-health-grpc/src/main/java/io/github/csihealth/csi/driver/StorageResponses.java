@@ -26,7 +26,7 @@ final class StorageResponses {
     NodeGetStorageHealthResponse response = HealthMapping.toMessage(report);
     List<StorageBackendHealth> sent = entriesWithoutMessages(response);
     var omitted = new ArrayList<StorageHealthCondition>();
-    for (StorageHealthCondition condition : report.conditions()) {
+    for (StorageHealthCondition condition : report.faults()) {
       var alone = HealthMapping.toMessage(StorageHealthReport.of(condition));
       if (!sent.containsAll(entriesWithoutMessages(alone))) {
         // A message that changes with each call must not make this a new problem.

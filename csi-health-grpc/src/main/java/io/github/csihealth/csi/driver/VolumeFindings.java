@@ -45,8 +45,8 @@ record VolumeFindings(VolumeHealth plain, VolumeHealth marked) {
       String volumeId, VolumeHealthReport current, VolumeHealthReport all) {
     var found = new ArrayList<VolumeHealthCondition>();
     var repeated = new ArrayList<VolumeHealthCondition>();
-    for (VolumeHealthCondition condition : all.conditions()) {
-      if (current.conditions().contains(condition)) {
+    for (VolumeHealthCondition condition : all.faults()) {
+      if (current.faults().contains(condition)) {
         found.add(condition);
       } else {
         repeated.add(condition);

@@ -80,7 +80,7 @@ class FailedCheckTest {
   @Test
   void aFindingLeavesTheDriverAndIsMarkedAsIncomplete() {
     VolumeHealthReport received = HealthMapping.toReport(callWith(PARTIAL));
-    assertThat(received.conditions()).isEqualTo(FULL.conditions());
+    assertThat(received.faults()).isEqualTo(FULL.faults());
     assertThat(received.isUnknown()).isTrue();
   }
 
@@ -94,7 +94,7 @@ class FailedCheckTest {
     // A healthy report ends the repetition too.
     callWith(LOST);
     callWith(VolumeHealthReport.HEALTHY);
-    assertThat(HealthMapping.toReport(callWith(PARTIAL)).conditions()).isEqualTo(FULL.conditions());
+    assertThat(HealthMapping.toReport(callWith(PARTIAL)).faults()).isEqualTo(FULL.faults());
   }
 
   @Test
@@ -161,7 +161,7 @@ class FailedCheckTest {
         callWith(
             StorageHealthReport.combine(
                 List.of(StorageHealthReport.of(slow), StorageHealthReport.UNKNOWN)));
-    assertThat(received.conditions()).containsExactly(down, slow);
+    assertThat(received.faults()).containsExactly(down, slow);
     assertThat(received.isUnknown()).isTrue();
   }
 
@@ -171,7 +171,7 @@ class FailedCheckTest {
         ControllerListVolumeHealthRequest.newBuilder().putSecrets("key", "hunter2-xyzzy").build();
     VolumeHealthReport received =
         HealthMapping.toReport(HealthResponses.list(request, Map.of("v1", PARTIAL)).getEntries(0));
-    assertThat(received.conditions()).hasToString("[Degraded/Full: key ***]");
+    assertThat(received.faults()).hasToString("[Degraded/Full: key ***]");
     assertThat(received.isUnknown()).isTrue();
   }
 
@@ -188,7 +188,7 @@ class FailedCheckTest {
     StorageHealthReport received =
         HealthMapping.toReport(HealthResponses.storage(request.build(), partial));
 
-    assertThat(received.conditions()).containsExactly(slow.with("Slow", "key ***"));
+    assertThat(received.faults()).containsExactly(slow.with("Slow", "key ***"));
     assertThat(received.isUnknown()).isTrue();
   }
 

@@ -263,7 +263,7 @@ final class HealthServiceSimulation implements AutoCloseable {
     List<Heartbeat> heartbeats = cluster.api.lease().heartbeats();
     for (String id : backend.created) {
       VolumeHealthReport disk = backend.disks.get(id);
-      List<String> expected = disk == null ? List.of("VolumeNotFound") : reasons(disk.conditions());
+      List<String> expected = disk == null ? List.of("VolumeNotFound") : reasons(disk.faults());
       Claim claim = Claim.fromTree(cluster.api.claimJson(id));
       List<String> stored = reasons(claim.health().conditions());
       verify(stored.equals(expected), "%s stores %s instead of %s", id, stored, expected);
@@ -278,7 +278,7 @@ final class HealthServiceSimulation implements AutoCloseable {
   }
 
   private void onReport(String id, VolumeHealthReport report) {
-    boolean isDeleted = reasons(report.conditions()).contains("VolumeNotFound");
+    boolean isDeleted = reasons(report.faults()).contains("VolumeNotFound");
     if (backend.created.size() == 1 || backend.disks.size() < 2) {
       if (isDeleted) {
         mayBeReportedDeleted.add(id);

@@ -123,7 +123,7 @@ class NoFaultVanishesFromADriverTest {
       storageReport = PartialReports.ofStorage(faults.subList(half, faults.size()));
     }
 
-    List<StorageHealthCondition> sent = HealthMapping.toReport(callStorage()).conditions();
+    List<StorageHealthCondition> sent = HealthMapping.toReport(callStorage()).faults();
 
     Faults.assertNoMilderStays(faults, sent);
     Faults.assertNoNarrowerStays(faults, sent);
@@ -141,7 +141,7 @@ class NoFaultVanishesFromADriverTest {
     volumeReport = VolumeHealthReport.of(faults);
     secrets = Faults.SECRETS;
 
-    assertMergesAreLogged(volumeReport.conditions(), conditions(call(rpc)));
+    assertMergesAreLogged(volumeReport.faults(), conditions(call(rpc)));
   }
 
   @Property(seed = SEED)
@@ -156,8 +156,7 @@ class NoFaultVanishesFromADriverTest {
                 .toList());
     secrets = Faults.SECRETS;
 
-    assertMergesAreLogged(
-        storageReport.conditions(), HealthMapping.toReport(callStorage()).conditions());
+    assertMergesAreLogged(storageReport.faults(), HealthMapping.toReport(callStorage()).faults());
   }
 
   private <C extends HealthCondition<C>> void assertMergesAreLogged(
@@ -214,7 +213,7 @@ class NoFaultVanishesFromADriverTest {
             .getStatus()
             .getVolumeCondition();
     assertThat(sent.getAbnormal()).isTrue();
-    VolumeHealthCondition worst = volumeReport.conditions().get(0);
+    VolumeHealthCondition worst = volumeReport.faults().get(0);
     assertThat(sent.getMessage()).startsWith(Faults.label(worst));
     List<String> lost =
         faults.stream()
@@ -233,7 +232,7 @@ class NoFaultVanishesFromADriverTest {
   }
 
   private static List<VolumeHealthCondition> conditions(VolumeHealth health) {
-    return VolumeEntries.toReport(health).conditions();
+    return VolumeEntries.toReport(health).faults();
   }
 
   private VolumeHealth call(VolumeRpc rpc) {

@@ -86,7 +86,7 @@ final class CheckRunner {
     if (MountFault.UNRESPONSIVE.isIn(report)) {
       return false; // A second check would wait for the timeout again.
     }
-    return !report.conditions().equals(last.conditions());
+    return !report.faults().equals(last.faults());
   }
 
   private static boolean hasUnchangedMount(Finding found, MountTable fresh) {

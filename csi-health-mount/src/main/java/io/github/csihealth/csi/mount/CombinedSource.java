@@ -146,7 +146,7 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
       throws Exception {
     try {
       VolumeHealthReport mountReport = mountChecks.apply(request);
-      if (mountReport.conditions().isEmpty()) {
+      if (mountReport.faults().isEmpty()) {
         return awaitWithoutFault.call().map(driverReport -> combine(driverReport, mountReport));
       }
       return Optional.of(combine(awaitWithFault.call(), mountReport));

@@ -129,7 +129,7 @@ record Finding(
     }
     String name = mount.isOnNetwork() ? mount.share() : path.toString();
     String fault =
-        mountReport.conditions().stream()
+        mountReport.faults().stream()
             .map(VolumeHealthCondition::message)
             .collect(Collectors.joining("; "));
     var fileSystem = new StorageLayer(name, mount.type(), fault, deviceLayers);

@@ -95,7 +95,7 @@ public enum MountFault {
 
   /** Returns whether the report has a condition with this fault's reason. */
   public boolean isIn(VolumeHealthReport report) {
-    var conditions = status == UNKNOWN ? report.unknownConditions() : report.conditions();
+    var conditions = status == UNKNOWN ? report.unknownConditions() : report.faults();
     return conditions.stream().anyMatch(condition -> condition.reason().equals(reason));
   }
 

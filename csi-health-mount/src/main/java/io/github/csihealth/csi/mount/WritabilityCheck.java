@@ -78,7 +78,7 @@ final class WritabilityCheck {
     }
     // Any fault of the file system stops the probe. The device report is ignored, so a device that
     // has only lost redundancy is still probed.
-    return ofReads.mountReport().conditions().isEmpty();
+    return ofReads.mountReport().faults().isEmpty();
   }
 
   private CompletableFuture<Finding> startProbe(

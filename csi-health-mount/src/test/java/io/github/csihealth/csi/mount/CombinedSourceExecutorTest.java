@@ -133,7 +133,7 @@ class CombinedSourceExecutorTest {
               Uninterruptibles.awaitUninterruptibly(hungChecksMayEnd);
               return Optional.of(HEALTHY);
             });
-    assertThat(callWithSession(source, SHORT_TIMEOUT).conditions()).isEqualTo(LOST.conditions());
+    assertThat(callWithSession(source, SHORT_TIMEOUT).faults()).isEqualTo(LOST.faults());
   }
 
   @Test
@@ -158,7 +158,7 @@ class CombinedSourceExecutorTest {
             NO_TIMEOUT,
             retryThreads);
     while (ranOnPool.size() < poolSize) {
-      assertThat(callWithSession(source, SHORT_TIMEOUT).conditions()).isEqualTo(LOST.conditions());
+      assertThat(callWithSession(source, SHORT_TIMEOUT).faults()).isEqualTo(LOST.faults());
       hungChecks.acquire();
       timers.take().completeExceptionally(new TimeoutException()); // The check times out.
       timers.take().completeExceptionally(new TimeoutException()); // Its backoff ends.

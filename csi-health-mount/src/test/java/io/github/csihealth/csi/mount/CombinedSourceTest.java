@@ -72,7 +72,7 @@ class CombinedSourceTest {
   }
 
   private static void assertLostAndIncomplete(VolumeHealthReport report) {
-    assertThat(report.conditions()).isEqualTo(LOST.conditions());
+    assertThat(report.faults()).isEqualTo(LOST.faults());
     assertThat(report.isUnknown()).as("so that the driver's earlier conditions stay").isTrue();
   }
 
@@ -135,7 +135,7 @@ class CombinedSourceTest {
             },
             /* faultWait= */ Duration.ofNanos(1));
 
-    assertThat(callAsService(Runnable::run, source, /* serviceTimeout= */ NEVER).conditions())
+    assertThat(callAsService(Runnable::run, source, /* serviceTimeout= */ NEVER).faults())
         .as("the lost mount and the data loss")
         .hasSize(2)
         .contains(dataLoss);
@@ -215,7 +215,7 @@ class CombinedSourceTest {
           .contains(VolumeHealthReport.UNKNOWN);
       Files.writeString(errorCounter, "3\n");
       var own = VolumeHealthReport.of(VolumeHealthCondition.abnormal(""));
-      assertThat(mounts.and(any -> Optional.of(own)).get(request).orElseThrow().conditions())
+      assertThat(mounts.and(any -> Optional.of(own)).get(request).orElseThrow().faults())
           .extracting(VolumeHealthCondition::reason)
           .containsExactly("FilesystemErrors", "VolumeConditionAbnormal");
     }
@@ -231,7 +231,7 @@ class CombinedSourceTest {
       for (var source :
           List.of(throwing, mounts.and(any -> Optional.of(VolumeHealthReport.UNKNOWN)))) {
         VolumeHealthReport report = source.get(request).orElseThrow();
-        assertThat(report.conditions())
+        assertThat(report.faults())
             .extracting(VolumeHealthCondition::reason)
             .containsExactly("FilesystemErrors");
         assertThat(report.isUnknown()).isTrue();

@@ -34,7 +34,7 @@ class LoopOfCausesTest {
     VolumeHealthReport lost = MountFault.MISSING.report("");
     var source = new CombinedSource(THROWING, request -> lost, NEVER);
     VolumeHealthReport report = source.get(new HealthRequest("v1", "/v", "", Map.of())).get();
-    assertThat(report.conditions()).isEqualTo(lost.conditions());
+    assertThat(report.faults()).isEqualTo(lost.faults());
     assertThat(report.isUnknown()).isTrue();
   }
 

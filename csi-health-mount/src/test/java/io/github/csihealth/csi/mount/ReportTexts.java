@@ -14,7 +14,7 @@ final class ReportTexts {
   static String text(HealthReport<?> report) {
     return report.isHealthy()
         ? "Healthy"
-        : Stream.concat(report.conditions().stream(), report.unknownConditions().stream())
+        : Stream.concat(report.faults().stream(), report.unknownConditions().stream())
             .map(Object::toString)
             .collect(Collectors.joining(" + "));
   }
@@ -23,7 +23,7 @@ final class ReportTexts {
   static String reasons(VolumeHealthReport report) {
     return report.isHealthy()
         ? "Healthy"
-        : Stream.concat(report.conditions().stream(), report.unknownConditions().stream())
+        : Stream.concat(report.faults().stream(), report.unknownConditions().stream())
             .map(VolumeHealthCondition::reason)
             .collect(Collectors.joining(" + "));
   }

@@ -68,7 +68,7 @@ class WatchdogTest {
     assertThat(runUntilTimeout(Kind.READ, failure).report()).isEqualTo(failure);
 
     ticker.advance(Duration.ofSeconds(1));
-    assertThat(runUntilTimeout(Kind.READ, failure).report().conditions())
+    assertThat(runUntilTimeout(Kind.READ, failure).report().faults())
         .extracting("reason")
         // The late failure has expired, and the second call has hung for ten minutes.
         .containsExactly("MountHung");
@@ -79,7 +79,7 @@ class WatchdogTest {
     VolumeHealthReport errors = MountFault.ERRORS.report("");
     runUntilTimeout(Kind.READ, errors);
     ticker.advance(Duration.ofMinutes(2)); // The first call would be hung, but it then returns.
-    assertThat(endFirstCallAndRunAgain(errors).report().conditions())
+    assertThat(endFirstCallAndRunAgain(errors).report().faults())
         .extracting("reason")
         .containsExactly("FilesystemErrors", "MountUnresponsive");
   }
@@ -94,12 +94,12 @@ class WatchdogTest {
     runUntilTimeout(kind, VolumeHealthReport.HEALTHY);
 
     ticker.advance(TIMEOUT.plusSeconds(60).minusNanos(1));
-    assertThat(runUntilTimeout(kind, VolumeHealthReport.HEALTHY).report().conditions())
+    assertThat(runUntilTimeout(kind, VolumeHealthReport.HEALTHY).report().faults())
         .extracting("reason")
         .containsExactly("MountUnresponsive");
 
     ticker.advance(Duration.ofNanos(1));
-    assertThat(runUntilTimeout(kind, VolumeHealthReport.HEALTHY).report().conditions())
+    assertThat(runUntilTimeout(kind, VolumeHealthReport.HEALTHY).report().faults())
         .extracting("reason")
         .containsExactly(laterReason);
   }

@@ -63,7 +63,7 @@ class AdmissionTest {
     fixture.createAndReport(unselectedPvc, SLOW);
     fixture.runSeconds(1);
     assertThat(fixture.api.claim(unselectedPvc).healthIn(HealthPlace.STATUS).conditions())
-        .isEqualTo(SLOW.conditions());
+        .isEqualTo(SLOW.faults());
 
     fixture.runSeconds(3600);
     assertThat(fixture.api.claim(unselectedPvc).healthByPlace())
@@ -90,11 +90,11 @@ class AdmissionTest {
     fixture.runSeconds(3600);
     fixture.createAndReport("data", SLOW);
     fixture.runSeconds(305); // Trials are five minutes apart.
-    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.faults());
     fixture.runSeconds(3600);
     fixture.createAndReport("new.data", SLOW);
     fixture.runSeconds(1);
-    assertThat(fixture.stored("new.data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.stored("new.data").conditions()).isEqualTo(SLOW.faults());
   }
 
   /**
@@ -122,7 +122,7 @@ class AdmissionTest {
     assertThat(fixture.controller().snapshot().failingWrites()).isEqualTo(dropped);
     fixture.createAndReport("ns0.other", SLOW);
     fixture.runSeconds(1);
-    assertThat(fixture.stored("ns0.other").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.stored("ns0.other").conditions()).isEqualTo(SLOW.faults());
   }
 
   /** The first two PVCs pause their namespace. The third PVC gets the next trial. */
@@ -135,7 +135,7 @@ class AdmissionTest {
     fixture.runSeconds(60);
     fixture.createAndReport("data", SLOW);
     fixture.runSeconds(305); // Trials are five minutes apart.
-    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.faults());
   }
 
   @Test

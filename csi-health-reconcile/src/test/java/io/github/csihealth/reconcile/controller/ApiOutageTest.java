@@ -64,7 +64,7 @@ class ApiOutageTest {
     // Each retry is due within the longest backoff, which is about five minutes.
     fixture.runSeconds(360);
     for (String name : names) {
-      assertThat(fixture.stored(name).conditions()).isEqualTo(LOST.conditions());
+      assertThat(fixture.stored(name).conditions()).isEqualTo(LOST.faults());
       assertThat(fixture.events(name)).isNotEmpty();
     }
   }
@@ -85,7 +85,7 @@ class ApiOutageTest {
     fixture.clearSent();
     fixture.runSeconds(1100);
     for (String name : up) {
-      assertThat(fixture.stored(name).conditions()).isEqualTo(SLOW.conditions());
+      assertThat(fixture.stored(name).conditions()).isEqualTo(SLOW.faults());
       assertThat(fixture.events(name)).isNotEmpty();
     }
     // The rate allows 220 patches in 1100 seconds, and the retries get about half of them.
@@ -126,7 +126,7 @@ class ApiOutageTest {
     down.forEach(name -> fixture.report(name, LOST));
     fixture.report("data", SLOW);
     fixture.runSeconds(45); // The first patches that hang free their slots after 30 seconds.
-    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.faults());
   }
 
   @Test
@@ -140,7 +140,7 @@ class ApiOutageTest {
     fixture.createAndReportMany(100, SLOW);
     // The retry is due after a second, while the backlog takes far longer at 5 patches a second.
     fixture.runSeconds(3);
-    assertThat(fixture.stored("data").conditions()).isEqualTo(LOST.conditions());
+    assertThat(fixture.stored("data").conditions()).isEqualTo(LOST.faults());
   }
 
   @Test

@@ -334,7 +334,7 @@ class BlockedEventTest {
     fixture.healNetwork();
     fixture.runSeconds(40);
 
-    assertThat(fixture.stored("data").conditions()).isEqualTo(LOST.conditions());
+    assertThat(fixture.stored("data").conditions()).isEqualTo(LOST.faults());
     assertThat(fixture.eventMessages("data")).last().isEqualTo("The driver reports DataLoss/Lost");
   }
 

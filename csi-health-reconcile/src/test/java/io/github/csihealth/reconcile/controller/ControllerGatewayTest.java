@@ -49,7 +49,7 @@ class ControllerGatewayTest {
     fixture.healNetwork();
     fixture.runSeconds(60);
 
-    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.faults());
     assertThat(fixture.events("data")).containsExactly("Abnormal 1");
     assertThat(fixture.api.lease().exists()).isTrue();
   }
@@ -64,7 +64,7 @@ class ControllerGatewayTest {
     fixture.healNetwork();
     fixture.runSeconds(2);
 
-    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.faults());
     assertThat(fixture.onlyWarning()).contains("from a gateway or proxy");
   }
 
@@ -78,7 +78,7 @@ class ControllerGatewayTest {
     fixture.healNetwork();
     fixture.runSeconds(2);
 
-    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.faults());
   }
 
   @Test
@@ -231,7 +231,7 @@ class ControllerGatewayTest {
     fixture.runSeconds(255); // The longest backoff is 256 seconds, plus jitter.
     assertThat(fixture.stored("data").conditions()).isEmpty();
     fixture.runSeconds(LONGEST_BACKOFF_SECONDS - 255);
-    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.faults());
   }
 
   @ParameterizedTest

@@ -173,7 +173,7 @@ class ControllerLimitsTest {
   void aDegradedPvcIsNotStarvedByWorseFaults() {
     fixture.createAndReportMany(200, LOST);
     fixture.reportAndSettle("data", SLOW);
-    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.faults());
   }
 
   @Test
@@ -236,7 +236,7 @@ class ControllerLimitsTest {
     fixture.runSeconds(1);
     fixture.report("data", LOST);
     fixture.runSeconds(1);
-    assertThat(fixture.stored("data").conditions()).isEqualTo(LOST.conditions());
+    assertThat(fixture.stored("data").conditions()).isEqualTo(LOST.faults());
     assertThat(fixture.events("data")).containsExactly("Abnormal 1");
   }
 

@@ -70,7 +70,7 @@ class ControllerMissingVolumeTest {
         .isEqualTo(enabled ? List.of("Lost", "VolumeNotFound") : List.of("Lost"));
 
     reportAndRunAMinute(LOST);
-    assertThat(fixture.stored("data").conditions()).isEqualTo(LOST.conditions());
+    assertThat(fixture.stored("data").conditions()).isEqualTo(LOST.faults());
     assertThat(fixture.events("data")).containsExactly("NotFound 1", "Abnormal 2");
   }
 
@@ -84,7 +84,7 @@ class ControllerMissingVolumeTest {
     fixture.controller().reportMissing(List.of("unbound", "data", "logs"), fixture.now());
     fixture.runSeconds(60);
 
-    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.faults());
     assertThat(fixture.stored("logs").conditions()).isEmpty();
     assertThat(fixture.controller().snapshot().missingClaims())
         .containsExactlyInAnyOrder("shop/data", "shop/logs");

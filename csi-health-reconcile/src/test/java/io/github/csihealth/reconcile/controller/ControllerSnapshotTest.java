@@ -48,7 +48,7 @@ class ControllerSnapshotTest {
     fixture.reportAndSettle("data", SLOW);
     fixture.storeByAnotherWriter("data", LOST);
     fixture.runSeconds(10);
-    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.faults());
     ControllerSnapshot snapshot = fixture.controller().snapshot();
     assertThat(snapshot.unhealthyClaims()).containsOnlyKeys("shop/data");
     assertThat(snapshot.monitoredClaims()).as("data and other").isEqualTo(2);

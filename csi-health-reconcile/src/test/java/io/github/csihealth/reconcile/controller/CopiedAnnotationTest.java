@@ -44,7 +44,7 @@ class CopiedAnnotationTest {
       fixture.runSeconds(60);
 
       assertThat(fixture.api.addedAnnotations("data")).isEmpty();
-      assertThat(fixture.stored("data").conditions()).isEqualTo(report.conditions());
+      assertThat(fixture.stored("data").conditions()).isEqualTo(report.faults());
     }
   }
 
@@ -61,7 +61,7 @@ class CopiedAnnotationTest {
     fixture.healNetwork();
     fixture.runSeconds(30);
 
-    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.faults());
   }
 
   @Test

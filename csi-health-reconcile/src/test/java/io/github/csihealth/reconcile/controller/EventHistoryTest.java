@@ -244,7 +244,7 @@ class EventHistoryTest {
     forgeEvent("{'reason': 'VolumeHealthRecovered'}");
     fixture.restart();
     fixture.runSeconds(10);
-    assertThat(fixture.stored("data").conditions()).isEqualTo(LOST.conditions());
+    assertThat(fixture.stored("data").conditions()).isEqualTo(LOST.faults());
     assertThat(fixture.controller().unhealthyVolumes()).containsExactly("data");
     fixture.reportAndSettle("data", LOST);
     assertThat(fixture.events("data")).containsExactly("Recovered 1", "Abnormal 1");

@@ -126,7 +126,7 @@ class ForgedAnnotationTest {
     fixture.reportAndSettle("data", withFailedCheck(SLOW));
 
     assertThat(reasonsIn(ANNOTATION)).containsExactly("Lost", "Slow");
-    assertThat(fixture.healthInSnapshot("data")).isEqualTo(SLOW.conditions());
+    assertThat(fixture.healthInSnapshot("data")).isEqualTo(SLOW.faults());
   }
 
   @Test
@@ -278,7 +278,7 @@ class ForgedAnnotationTest {
       fixture.report("data", HEALTHY);
     }
     fixture.controller().confirm(volume -> !fails, fixture.now(), fixture.now());
-    assertThat(fixture.healthInSnapshot("data")).isEqualTo(fails ? LOST.conditions() : List.of());
+    assertThat(fixture.healthInSnapshot("data")).isEqualTo(fails ? LOST.faults() : List.of());
   }
 
   @ParameterizedTest

@@ -244,10 +244,10 @@ class NodeHealthControllerTest {
     fixture.runSeconds(1);
     assertThat(fixture.controller().pendingWrites()).isZero();
     fixture.restart();
-    assertThat(fixture.knownConditions("web", "data")).isEqualTo(SLOW.conditions());
+    assertThat(fixture.knownConditions("web", "data")).isEqualTo(SLOW.faults());
     reportAndRun(SLOW);
     assertThat(fixture.stored("web", "data", place))
-        .isEqualTo(new VolumeHealthStatus(SLOW.conditions(), T0));
+        .isEqualTo(new VolumeHealthStatus(SLOW.faults(), T0));
     assertThat(fixture.sent(POD)).hasSize(1);
     reportAndRun(HEALTHY);
     assertThat(fixture.stored("web", "data", place).conditions()).isEmpty();
@@ -262,11 +262,11 @@ class NodeHealthControllerTest {
     // The first change of the message is written at once, and the second has to wait.
     List.of("1", "2", "3").forEach(message -> reportAndRun(degraded("Slow:" + message)));
     assertThat(fixture.stored("web", "data", place).conditions())
-        .isEqualTo(degraded("Slow:2").conditions());
+        .isEqualTo(degraded("Slow:2").faults());
     assertThat(fixture.controller().pendingWrites()).isZero();
     fixture.runSeconds(300);
     assertThat(fixture.stored("web", "data", place))
-        .isEqualTo(new VolumeHealthStatus(degraded("Slow:3").conditions(), T0));
+        .isEqualTo(new VolumeHealthStatus(degraded("Slow:3").faults(), T0));
   }
 
   @ParameterizedTest
@@ -276,8 +276,7 @@ class NodeHealthControllerTest {
     for (int i = 0; i < 4; i++) {
       for (VolumeHealthReport report : List.of(SLOW, HEALTHY)) {
         reportAndRun(report);
-        assertThat(fixture.stored("web", "data", place).conditions())
-            .isEqualTo(report.conditions());
+        assertThat(fixture.stored("web", "data", place).conditions()).isEqualTo(report.faults());
       }
     }
   }
@@ -356,7 +355,7 @@ class NodeHealthControllerTest {
     assertThat(fixture.sent(POD)).as("far fewer than the 50 removals").hasSizeBetween(5, 10);
     fixture.runSeconds(100); // Past the end of the backoff.
     assertThat(fixture.stored("web", "data", place))
-        .isEqualTo(new VolumeHealthStatus(degraded("Slow:49").conditions(), T0));
+        .isEqualTo(new VolumeHealthStatus(degraded("Slow:49").faults(), T0));
   }
 
   @Test
@@ -399,7 +398,7 @@ class NodeHealthControllerTest {
             "GET /api/v1/namespaces/shop/pods/web",
             "PATCH /api/v1/namespaces/shop/pods/web/status");
     assertThat(fixture.stored("web", "data", HealthPlace.STATUS).conditions())
-        .isEqualTo(SLOW.conditions());
+        .isEqualTo(SLOW.faults());
     assertThat(fixture.warnings()).isEmpty();
   }
 
@@ -518,9 +517,9 @@ class NodeHealthControllerTest {
   void aCheckThatFailsOrIsOmittedKeepsOnlyItsOwnConditions() {
     reportAndRun(Map.of("mount", SLOW, "driver", OFFLINE));
     reportAndRun(Map.of("mount", HEALTHY, "driver", UNRECOGNIZED));
-    assertThat(fixture.knownConditions("web", "data")).isEqualTo(OFFLINE.conditions());
+    assertThat(fixture.knownConditions("web", "data")).isEqualTo(OFFLINE.faults());
     reportAndRun(HEALTHY); // Omits the check "driver".
-    assertThat(fixture.knownConditions("web", "data")).isEqualTo(OFFLINE.conditions());
+    assertThat(fixture.knownConditions("web", "data")).isEqualTo(OFFLINE.faults());
     reportAndRun(Map.of("mount", UNRECOGNIZED, "driver", HEALTHY));
     assertThat(fixture.knownConditions("web", "data")).isEmpty();
   }
@@ -540,7 +539,7 @@ class NodeHealthControllerTest {
     }
 
     assertThat(fixture.stored("web", "data", HealthPlace.ANNOTATION))
-        .isEqualTo(new VolumeHealthStatus(OFFLINE.conditions(), T0));
+        .isEqualTo(new VolumeHealthStatus(OFFLINE.faults(), T0));
     assertThat(events()).singleElement().asString().startsWith("VolumeHealthAbnormal");
   }
 
@@ -551,9 +550,9 @@ class NodeHealthControllerTest {
     reportAndRun(Map.of("mount", SLOW, "driver", OFFLINE));
     fixture.restart();
     reportAndRun(Map.of("driver", UNRECOGNIZED));
-    assertThat(fixture.knownConditions("web", "data")).isEqualTo(OFFLINE.plus(SLOW).conditions());
+    assertThat(fixture.knownConditions("web", "data")).isEqualTo(OFFLINE.plus(SLOW).faults());
     reportAndRun(Map.of("mount", HEALTHY, "driver", UNRECOGNIZED));
-    assertThat(fixture.knownConditions("web", "data")).isEqualTo(OFFLINE.conditions());
+    assertThat(fixture.knownConditions("web", "data")).isEqualTo(OFFLINE.faults());
     reportAndRun(Map.of("mount", HEALTHY, "driver", HEALTHY));
     assertThat(fixture.knownConditions("web", "data")).isEmpty();
   }
@@ -581,7 +580,7 @@ class NodeHealthControllerTest {
     assertThat(events()).containsExactly("VolumeHealthAbnormal 1");
     reportAndRun(OFFLINE);
     assertThat(fixture.stored("web", "data", HealthPlace.ANNOTATION).conditions())
-        .isEqualTo(OFFLINE.conditions());
+        .isEqualTo(OFFLINE.faults());
   }
 
   @Test
@@ -646,7 +645,7 @@ class NodeHealthControllerTest {
     fixture.observe(backup);
     fixture.runSeconds(1);
     assertThat(fixture.stored("web", "data", HealthPlace.ANNOTATION).conditions())
-        .isEqualTo(SLOW.conditions());
+        .isEqualTo(SLOW.faults());
   }
 
   @Test
@@ -774,7 +773,7 @@ class NodeHealthControllerTest {
     reportAndRun(SLOW);
     restartWithEventHistory();
     assertThat(fixture.controller().earlierWarning(podUid(), "data"))
-        .isEqualTo(new VolumeHealthStatus(SLOW.conditions(), T0));
+        .isEqualTo(new VolumeHealthStatus(SLOW.faults(), T0));
     assertThat(fixture.controller().earlierWarning(podUid(), "logs"))
         .isEqualTo(VolumeHealthStatus.ABSENT);
     reportAndRun(UNRECOGNIZED);
@@ -792,7 +791,7 @@ class NodeHealthControllerTest {
     fixture.runSeconds(3600 - 100);
     fixture.runNow(); // An idle controller tidies up only when it is called.
     assertThat(fixture.controller().earlierWarning(podUid(), "data"))
-        .isEqualTo(new VolumeHealthStatus(SLOW.conditions(), T0));
+        .isEqualTo(new VolumeHealthStatus(SLOW.faults(), T0));
     fixture.runSeconds(100 + 1);
     fixture.runNow();
     assertThat(fixture.controller().earlierWarning(podUid(), "data"))

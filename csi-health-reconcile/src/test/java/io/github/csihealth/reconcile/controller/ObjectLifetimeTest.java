@@ -68,7 +68,7 @@ class ObjectLifetimeTest {
     fixture.runNow(); // Observing a PVC does not tell the controller the time.
     fixture.create("late");
     fixture.runSeconds(1);
-    assertThat(fixture.stored("late").conditions().equals(SLOW.conditions())).isEqualTo(isStored);
+    assertThat(fixture.stored("late").conditions().equals(SLOW.faults())).isEqualTo(isStored);
   }
 
   /** The successor takes over the open Warning of its predecessor, and keeps it for an hour. */

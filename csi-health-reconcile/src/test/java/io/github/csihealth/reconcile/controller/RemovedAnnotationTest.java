@@ -38,7 +38,7 @@ class RemovedAnnotationTest {
   }
 
   private void assertFaultIsBack() {
-    assertThat(fixture.stored("data")).isEqualTo(new VolumeHealthStatus(LOST.conditions(), T0));
+    assertThat(fixture.stored("data")).isEqualTo(new VolumeHealthStatus(LOST.faults(), T0));
   }
 
   private List<String> warningsAboutRepeats() {

@@ -102,7 +102,7 @@ class SendDueTest {
     assertThat(Thread.interrupted()).isTrue();
     assertThat(threads).containsExactly(Thread.currentThread());
     fixture.controller().sendDue(fixture.api::handle, () -> AFTER_THE_FIRST_BACKOFF);
-    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.faults());
     assertThat(fixture.events("data")).containsExactly("Abnormal 1");
   }
 
@@ -131,7 +131,7 @@ class SendDueTest {
 
     fixture.controller().sendDue(fixture.api::handle, () -> AFTER_THE_FIRST_BACKOFF);
 
-    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.faults());
     assertThat(fixture.events("data")).containsExactly("Abnormal 1");
   }
 }

@@ -132,7 +132,7 @@ final class AnnotationSimulation {
     fixture.runSeconds(CATCH_UP_SECONDS);
     for (String name : NAMES) {
       if (fixture.api.isGateEnabled() || !isBlocked(name)) {
-        assertThat(fixture.stored(name).conditions()).as(name).containsAll(found.conditions());
+        assertThat(fixture.stored(name).conditions()).as(name).containsAll(found.faults());
       }
     }
   }
@@ -149,13 +149,11 @@ final class AnnotationSimulation {
       boolean isStored =
           report.isHealthy()
               ? fixture.stored(name).isHealthy()
-              : fixture
-                  .stored(name)
-                  .equals(new VolumeHealthStatus(report.conditions(), reportedAt));
+              : fixture.stored(name).equals(new VolumeHealthStatus(report.faults(), reportedAt));
       unstored += isStored ? 0 : 1;
       if (fixture.api.isGateEnabled()) {
         var inStatus = fixture.api.claim(name).healthIn(STATUS);
-        assertThat(inStatus.conditions()).as(name).isEqualTo(report.conditions());
+        assertThat(inStatus.conditions()).as(name).isEqualTo(report.faults());
         assertThat(inStatus.isReportedHealthy())
             .as("Healthy in " + name)
             .isEqualTo(storesHealthy && report.isHealthy());
@@ -177,7 +175,7 @@ final class AnnotationSimulation {
     fixture.report(NEVER_BLOCKED, degraded("New"));
     fixture.runSeconds(3);
 
-    assertThat(fixture.stored(NEVER_BLOCKED).conditions()).isEqualTo(degraded("New").conditions());
+    assertThat(fixture.stored(NEVER_BLOCKED).conditions()).isEqualTo(degraded("New").faults());
   }
 
   private void checkThatTheStatusIsProbedEveryFiveMinutes() {
@@ -205,7 +203,7 @@ final class AnnotationSimulation {
 
     fixture.runSeconds(3);
 
-    assertThat(fixture.stored(name).conditions()).isEqualTo(OFFLINE.conditions());
+    assertThat(fixture.stored(name).conditions()).isEqualTo(OFFLINE.faults());
   }
 
   private boolean isBlocked(String name) {

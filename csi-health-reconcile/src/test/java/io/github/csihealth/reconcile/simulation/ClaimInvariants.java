@@ -39,7 +39,7 @@ final class ClaimInvariants {
   }
 
   private List<VolumeHealthCondition> expected(String name) {
-    return truth.get(name).conditions();
+    return truth.get(name).faults();
   }
 
   void assertStoredAndFreshIfStorable(String name) {

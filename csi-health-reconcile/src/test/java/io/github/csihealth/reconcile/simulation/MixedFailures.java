@@ -153,7 +153,7 @@ final class MixedFailures {
     if (!wasCurrentPatchRejected(volume)) {
       assertThat(volume.stored().get())
           .as("stored " + volume)
-          .isEqualTo(current.get(volume).conditions());
+          .isEqualTo(current.get(volume).faults());
     }
   }
 
@@ -167,9 +167,9 @@ final class MixedFailures {
     }
     Attempt last = Iterables.getLast(patches);
     var reasons = new HashSet<>(Response.parse(last.request().body()).findValuesAsText("reason"));
-    current.get(volume).conditions().forEach(condition -> reasons.add(condition.reason()));
+    current.get(volume).faults().forEach(condition -> reasons.add(condition.reason()));
     boolean hasCurrentHealth =
-        reasons.size() == current.get(volume).conditions().size()
+        reasons.size() == current.get(volume).faults().size()
             && reasons.stream().allMatch(last.request().body()::contains);
     return hasCurrentHealth && (last.status() == 400 || last.status() == 422);
   }
@@ -198,7 +198,7 @@ final class MixedFailures {
   }
 
   private static String messageOf(SimulatedVolume volume, VolumeHealthReport report) {
-    Object health = report.isHealthy() ? "no condition" : report.conditions().get(0);
+    Object health = report.isHealthy() ? "no condition" : report.faults().get(0);
     return volume.messagePrefix() + " " + health;
   }
 

@@ -106,7 +106,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
     for (String pod : PODS) {
       VOLUMES.forEach(volume -> fixture.report(pod, volume, checks));
     }
-    var expected = VolumeHealthReport.combine(List.copyOf(checks.values())).conditions();
+    var expected = VolumeHealthReport.combine(List.copyOf(checks.values())).faults();
     return () -> {
       if (!fixture.api.rejectingWebhook().selects("web")) {
         VOLUMES.forEach(volume ->
@@ -188,8 +188,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
         var checks = Map.of("mount", pick(OF_MOUNTS), "driver", pick(OF_DRIVERS));
         fixture.report(pod, volume, checks);
         truth.put(
-            pod + "/" + volume,
-            VolumeHealthReport.combine(List.copyOf(checks.values())).conditions());
+            pod + "/" + volume, VolumeHealthReport.combine(List.copyOf(checks.values())).faults());
       }
     }
     StorageHealthReport storage = pick(OF_STORAGE);
@@ -206,7 +205,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
     }
     // The health of a backend has no annotation, so it is stored only in the status.
     assertThat(fixture.storedBackend().conditions())
-        .hasSameSizeAs(annotates ? List.of() : storage.conditions());
+        .hasSameSizeAs(annotates ? List.of() : storage.faults());
     assertThat(fixture.controller().pendingEvents()).as("pending Events").isZero();
     // A pod counts as one pending write, however many volumes it has.
     long rejectedPods = PODS.stream().filter(fixture.api.rejectingWebhook()::selects).count();
@@ -229,7 +228,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
     for (ControllerFixture.Sent renewal : fixture.sent("/events")) {
       JsonNode event = eventOf(renewal.request());
       if (event.at("/involvedObject/kind").asText().equals("Node")) {
-        assertThat(storage.conditions()).as("the faults behind a Node's Event").isNotEmpty();
+        assertThat(storage.faults()).as("the faults behind a Node's Event").isNotEmpty();
         continue;
       }
       assertThat(PODS)

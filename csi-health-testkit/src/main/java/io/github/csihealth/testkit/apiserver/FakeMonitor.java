@@ -177,7 +177,7 @@ public final class FakeMonitor {
             .orElse(List.of());
     // A partly unknown report adds to the stored faults, of which any monitor keeps the worst.
     boolean isFull = report.isUnknown() && stored.size() == MAX_CONDITIONS;
-    Set<VolumeHealthCondition> unstored = without(report.conditions(), stored);
+    Set<VolumeHealthCondition> unstored = without(report.faults(), stored);
     checkState(
         unstored.isEmpty() || isFull,
         "the monitor cannot store %s on PVC %s/%s. The PVC needs a CSI PersistentVolume that is bound to it, has a volume handle of its own, and is not on a lost node",
@@ -199,7 +199,7 @@ public final class FakeMonitor {
             .isPresent();
     VolumeHealthReport report = responseFor(claim.volumeName()).orElse(VolumeHealthReport.UNKNOWN);
     if (isRunning && isMonitored && !report.isUnknown()) {
-      Set<VolumeHealthCondition> erased = without(conditions, report.conditions());
+      Set<VolumeHealthCondition> erased = without(conditions, report.faults());
       checkState(
           erased.isEmpty(),
           "the monitor of the FakeCluster would erase %s from PVC %s/%s in its next poll. Call cluster.monitor().report instead",

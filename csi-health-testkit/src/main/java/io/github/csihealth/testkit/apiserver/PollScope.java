@@ -224,7 +224,7 @@ final class PollScope implements ObjectIndex {
     }
     Claim claim = claims.iterator().next();
     var stored = new HashSet<>(claim.health().conditions());
-    return volume.isBoundTo(claim) && stored.equals(new HashSet<>(report.conditions()));
+    return volume.isBoundTo(claim) && stored.equals(new HashSet<>(report.faults()));
   }
 
   /** PVs that share a handle also share a report, so a poll must visit them together. */
@@ -233,6 +233,6 @@ final class PollScope implements ObjectIndex {
   }
 
   private static Set<VolumeHealthStatusType> statusesOf(VolumeHealthReport report) {
-    return report.conditions().stream().map(VolumeHealthCondition::status).collect(toSet());
+    return report.faults().stream().map(VolumeHealthCondition::status).collect(toSet());
   }
 }

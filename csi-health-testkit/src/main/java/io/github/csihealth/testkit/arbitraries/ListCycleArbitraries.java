@@ -53,7 +53,7 @@ final class ListCycleArbitraries {
         return List.of(health, health);
       }
       if (listing == Listing.SPLIT) {
-        return health.conditions().stream().map(VolumeHealthReport::of).toList();
+        return health.faults().stream().map(VolumeHealthReport::of).toList();
       }
       boolean isOmitted = health.isHealthy() || (listing == Listing.SKIPPED && maySkip);
       return isOmitted ? List.of() : List.of(health);

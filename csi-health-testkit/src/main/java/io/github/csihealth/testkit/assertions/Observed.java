@@ -82,7 +82,7 @@ record Observed<C extends HealthCondition<C>>(
   }
 
   private static <C extends HealthCondition<C>> Stream<C> allConditions(HealthReport<C> report) {
-    return Stream.concat(report.conditions().stream(), report.unknownConditions().stream());
+    return Stream.concat(report.faults().stream(), report.unknownConditions().stream());
   }
 
   /** Whether nothing is unreadable or unknown, so that the list of conditions is complete. */

@@ -158,7 +158,7 @@ public record TestCluster(
           .formatted(
               csiNode().name(),
               summarize(stored),
-              report().isUnknown() ? "unknown" : summarize(report().conditions()));
+              report().isUnknown() ? "unknown" : summarize(report().faults()));
     }
 
     private static String summarize(List<StorageHealthCondition> conditions) {

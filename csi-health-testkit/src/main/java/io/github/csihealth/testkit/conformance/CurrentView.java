@@ -108,12 +108,12 @@ record CurrentView(HealthCall call) implements HealthView {
   private Sighting ofVolume(VolumeHealth health) {
     VolumeHealthReport report = VolumeEntries.toReport(health);
     Optional<VolumeHealthStatusType> severity =
-        mostSevere(report.conditions().stream().map(VolumeHealthCondition::status));
+        mostSevere(report.faults().stream().map(VolumeHealthCondition::status));
     return interpret(Report.of(health), Optional.of(report), severity);
   }
 
   private Sighting ofStorage(NodeGetStorageHealthResponse response) {
-    var conditions = HealthMapping.toReport(response).conditions();
+    var conditions = HealthMapping.toReport(response).faults();
     Optional<VolumeHealthStatusType> severity =
         mostSevere(conditions.stream().map(condition -> condition.status().severity()));
     return interpret(Report.of(response), /* volumeReport= */ Optional.empty(), severity);

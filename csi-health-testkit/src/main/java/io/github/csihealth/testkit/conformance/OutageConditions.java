@@ -87,7 +87,7 @@ final class OutageConditions {
                   .formatted(volumeId, sighting.evidence()));
     }
     boolean hasLostACondition =
-        before.conditions().stream().anyMatch(condition -> !isKeptOrWorse(condition, now));
+        before.faults().stream().anyMatch(condition -> !isKeptOrWorse(condition, now));
     if (hasLostACondition) {
       throw failed(
           "during a backend outage, volume %s loses a condition, which callers take for a recovery. Before the outage, %s. During the outage, %s. Fail the RPC, or repeat the last known conditions"
@@ -100,7 +100,7 @@ final class OutageConditions {
    * volume may well become inaccessible when its backend is cut off.
    */
   private static boolean isKeptOrWorse(VolumeHealthCondition earlier, VolumeHealthReport now) {
-    for (VolumeHealthCondition condition : now.conditions()) {
+    for (VolumeHealthCondition condition : now.faults()) {
       boolean isKept =
           condition.status() == earlier.status() && condition.reason().equals(earlier.reason());
       if (isKept || condition.status().isMoreSevereThan(earlier.status())) {

@@ -169,7 +169,7 @@ final class VolumeRules {
   private static void requireNoFalseFault(RpcResult<Optional<VolumeHealth>> result, String request)
       throws RuleEndedException {
     Optional<VolumeHealth> health = result.responseWithoutSecret();
-    if (health.isPresent() && !VolumeEntries.toReport(health.get()).conditions().isEmpty()) {
+    if (health.isPresent() && !VolumeEntries.toReport(health.get()).faults().isEmpty()) {
       throw failed(
           "for a request %s, it reports %s for a healthy volume. Check only the paths that the request has: the kubelet sends no publish path for a raw block volume"
               .formatted(request, Report.of(health.get())));

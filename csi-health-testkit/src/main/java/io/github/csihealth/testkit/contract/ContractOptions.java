@@ -167,12 +167,12 @@ public final class ContractOptions {
     var report = VolumeHealthReport.of(possible);
     checkArgument(perVolume > 0, "perVolume must be positive, not %s", perVolume);
     checkArgument(
-        report.conditions().size() >= 2 && report.problems().isEmpty(),
+        report.faults().size() >= 2 && report.problems().isEmpty(),
         "pass 2 to 16 different valid conditions, not %s",
         report);
     hasCustomConditions = true;
     maxConditions = perVolume;
-    conditions = report.conditions();
+    conditions = report.faults();
     return this;
   }
 

@@ -46,7 +46,7 @@ final class CsiEntries {
     var health =
         VolumeHealth.newBuilder()
             .addHealthStatuses(entry.toBuilder().setReason(PLACEHOLDER_REASON));
-    return HealthMapping.toReport(health.build()).conditions().stream()
+    return HealthMapping.toReport(health.build()).faults().stream()
         .map(VolumeHealthCondition::status)
         .filter(status -> HealthSchema.hasStatus(version, status))
         .findFirst()
@@ -74,7 +74,7 @@ final class CsiEntries {
     var response =
         NodeGetStorageHealthResponse.newBuilder()
             .addBackendHealth(entry.setReason(PLACEHOLDER_REASON));
-    return HealthMapping.toReport(response.build()).conditions().stream().findFirst();
+    return HealthMapping.toReport(response.build()).faults().stream().findFirst();
   }
 
   /**
@@ -83,7 +83,7 @@ final class CsiEntries {
    */
   static Texts sanitizeTexts(String reason, String message) {
     var condition = new VolumeHealthCondition(DEGRADED, reason, message);
-    VolumeHealthCondition valid = VolumeHealthReport.of(List.of(condition)).conditions().get(0);
+    VolumeHealthCondition valid = VolumeHealthReport.of(List.of(condition)).faults().get(0);
     return new Texts(valid.reason(), valid.message());
   }
 }

@@ -52,7 +52,7 @@ class NoFaultVanishesInTheClusterTest {
         Throwable thrown = catchThrowable(() -> cluster.monitor().report("shop", "data", report));
 
         List<VolumeHealthCondition> stored = server.claim("shop", "data").health().conditions();
-        var lost = new TreeSet<VolumeHealthCondition>(report.conditions());
+        var lost = new TreeSet<VolumeHealthCondition>(report.faults());
         stored.forEach(lost::remove);
         boolean areAllStored = lost.isEmpty();
         Statistics.collect(areAllStored);

@@ -184,7 +184,7 @@ class PollScopeTest {
 
     private void overwriteHealth(String claim) {
       if (actual.get(CLAIMS, "shop", claim).isPresent() && actual.isVolumeHealthEnabled()) {
-        var conditions = pick(REPORTS).conditions().toArray(VolumeHealthCondition[]::new);
+        var conditions = pick(REPORTS).faults().toArray(VolumeHealthCondition[]::new);
         onBoth(server -> server.setHealth("shop", claim, clock.instant(), conditions));
       }
     }

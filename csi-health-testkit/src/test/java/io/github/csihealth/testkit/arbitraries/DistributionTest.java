@@ -146,7 +146,7 @@ class DistributionTest implements UpdatesOfV138 {
     requirePercent(1, "failed check", isFailedCheck);
     requirePercent(3, "wholly unknown", hasFault && report.state() == HealthState.UNKNOWN);
     requirePercent(
-        3, "partly unknown", hasFault && report.isUnknown() && !report.conditions().isEmpty());
+        3, "partly unknown", hasFault && report.isUnknown() && !report.faults().isEmpty());
     requirePercent(
         2,
         "unknown beside known",
@@ -154,9 +154,9 @@ class DistributionTest implements UpdatesOfV138 {
     requirePercent(
         2, "more than 16", sentByDriver.stream().filter(HealthCondition::isKnown).count() > 16);
     requirePercent(
-        0.5, "from 15 to 16", stored.conditions().size() == 15 && report.conditions().size() == 16);
+        0.5, "from 15 to 16", stored.conditions().size() == 15 && report.faults().size() == 16);
     requirePercent(
-        0.5, "from 16 to 15", stored.conditions().size() == 16 && report.conditions().size() == 15);
+        0.5, "from 16 to 15", stored.conditions().size() == 16 && report.faults().size() == 15);
     requirePercent(
         0.5, "from 16 to 17", stored.conditions().size() == 16 && sentByDriver.size() == 17);
   }

@@ -84,17 +84,17 @@ class ReportSeriesTest {
         .isGreaterThan(300);
     assertThat(
             countSeriesWithStep(
-                all, (before, after) -> after.isUnknown() && !after.conditions().isEmpty()))
+                all, (before, after) -> after.isUnknown() && !after.faults().isEmpty()))
         .as("with a partly unknown report")
         .isGreaterThan(150);
     assertThat(countSeriesWithStep(all, ReportSeriesTest::worsens)).isGreaterThan(30);
   }
 
   private static boolean worsens(VolumeHealthReport before, VolumeHealthReport after) {
-    return before.conditions().size() == 1
-        && after.conditions().size() == 1
-        && before.conditions().get(0).reason().equals(after.conditions().get(0).reason())
-        && after.conditions().get(0).compareTo(before.conditions().get(0)) < 0;
+    return before.faults().size() == 1
+        && after.faults().size() == 1
+        && before.faults().get(0).reason().equals(after.faults().get(0).reason())
+        && after.faults().get(0).compareTo(before.faults().get(0)) < 0;
   }
 
   private static long countSeriesWithStep(

@@ -68,7 +68,7 @@ class ShrinkingTest implements UpdatesOfV138 {
   boolean aPartlyUnknownReportHasAllStoredFaults(
       @ForAll("volumeUpdatesOfV138") @WithFailedChecks VolumeUpdate update) {
     return !update.hasFailedCheck()
-        || update.report().conditions().isEmpty()
+        || update.report().faults().isEmpty()
         || update.report().diff(update.stored()).added().isEmpty();
   }
 

@@ -226,7 +226,7 @@ class ValidityTest {
 
   private static boolean isValid(HealthReport<?> report) {
     return report.problems().isEmpty()
-        && report.conditions().stream()
+        && report.faults().stream()
             .allMatch(c ->
                 c.reason().length() <= CSI_MAX_BYTES
                     && c.message().getBytes(UTF_8).length <= CSI_MAX_BYTES);

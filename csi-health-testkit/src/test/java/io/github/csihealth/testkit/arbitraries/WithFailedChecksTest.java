@@ -75,6 +75,6 @@ class WithFailedChecksTest {
   }
 
   private static boolean isPartlyUnknown(HealthReport<?> report) {
-    return report.isUnknown() && !report.conditions().isEmpty();
+    return report.isUnknown() && !report.faults().isEmpty();
   }
 }

@@ -64,7 +64,7 @@ class TestClusterTest {
     requirePercent(10, "other objects", !cluster.others().isEmpty());
     requirePercent(5, "a report with problems", !report.problems().isEmpty());
     requirePercent(2, "a report without a known status", report.isUnknown());
-    var next = new VolumeHealthStatus(report.conditions(), null);
+    var next = new VolumeHealthStatus(report.faults(), null);
     for (HealthChange change : HealthChange.values()) {
       requirePercent(8, change.name(), HealthChange.between(stored, next) == change);
     }

@@ -50,15 +50,14 @@ class PartlyUnknownReportsTest {
     <C extends HealthCondition<C>> List<C> conditions(List<C> stored, HealthReport<C> report) {
       List<C> faults = stored.stream().filter(HealthCondition::isKnown).toList();
       var storedKeys = new TreeSet<>(faults);
-      List<C> added =
-          report.conditions().stream().filter(each -> !storedKeys.contains(each)).toList();
+      List<C> added = report.faults().stream().filter(each -> !storedKeys.contains(each)).toList();
       List<C> all = Stream.concat(faults.stream(), added.stream()).toList();
       List<C> sorted = all.stream().sorted().toList();
       return switch (this) {
         case IGNORES -> faults;
         case ADDS_WHILE_THERE_IS_ROOM -> all.stream().limit(16).toList();
         case KEEPS_THE_MOST_SEVERE -> withoutFirstOfMildestStatus(sorted);
-        case REPLACES -> report.conditions();
+        case REPLACES -> report.faults();
         case DROPS_THE_WORST_AT_THE_LIMIT -> sorted.reversed().stream().limit(16).toList();
         case DROPS_TWO_AT_THE_LIMIT -> sorted.size() > 16 ? sorted.subList(0, 15) : sorted;
         case THROWS -> throw new IllegalStateException("unknown health has no conditions");
@@ -109,7 +108,7 @@ class PartlyUnknownReportsTest {
   }
 
   private static boolean isPartlyUnknown(HealthReport<?> report) {
-    return report.isUnknown() && !report.conditions().isEmpty();
+    return report.isUnknown() && !report.faults().isEmpty();
   }
 
   private static List<TestOutcomes> runEachContract(

@@ -134,7 +134,7 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
     } else {
       setTimesOfConditions(old, entry, now.toString());
     }
-    if (!report.conditions().isEmpty()) {
+    if (!report.faults().isEmpty()) {
       entries.add(entry);
     }
     return Optional.of(new HealthPatch(path(object, isPod), body(object, field, entries, report)));
@@ -170,7 +170,7 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
 
   private List<JsonNode> conditionsOf(HealthReport<?> report) {
     var byKey = new LinkedHashMap<String, JsonNode>();
-    for (Object reported : report.conditions()) {
+    for (Object reported : report.faults()) {
       var condition = (ObjectNode) Json.tree(reported);
       if (bug == Bug.NODE_IGNORES_MODES) {
         condition.remove(List.of("accessMode", "volumeMode"));

@@ -99,7 +99,7 @@ enum ReconcilerBug {
     boolean isWhollyUnknown = report.state() == HealthState.UNKNOWN;
     boolean hasOnlyUnrecognizedStatuses =
         isWhollyUnknown && !report.equals(VolumeHealthReport.UNKNOWN);
-    boolean isPartlyUnknown = report.isUnknown() && !report.conditions().isEmpty();
+    boolean isPartlyUnknown = report.isUnknown() && !report.faults().isEmpty();
     return switch (this) {
       case NEVER_STORES -> stored;
       case STAYS_HEALTHY -> stored.isReportedHealthy() ? stored : correct;
@@ -138,7 +138,7 @@ enum ReconcilerBug {
               stored,
               correct);
       case COMPARES_REASONS_BY_IDENTITY ->
-          report.conditions().stream()
+          report.faults().stream()
                   .allMatch(each ->
                       stored.conditions().stream().anyMatch(old -> old.reason() == each.reason()))
               ? correct
@@ -151,7 +151,7 @@ enum ReconcilerBug {
       case STORES_A_FAILED_CHECK -> isWhollyUnknown ? storeUnknown(stored, report, now) : correct;
       case EXPIRES_FAULTS_THAT_CANNOT_BE_CHECKED ->
           isWhollyUnknown && age.toDays() > 0 ? storeUnknown(stored, report, now) : correct;
-      case TAKES_NO_CONDITIONS_FOR_HEALTHY -> report.conditions().isEmpty() ? ABSENT : correct;
+      case TAKES_NO_CONDITIONS_FOR_HEALTHY -> report.faults().isEmpty() ? ABSENT : correct;
       case DROPS_A_STORED_UNKNOWN -> correct.state() == HealthState.UNKNOWN ? ABSENT : correct;
       // An unknown report must replace a stored Healthy with Unknown in v1.38, and must remove it
       // in v1.37, where only another writer can have stored it.
@@ -161,13 +161,13 @@ enum ReconcilerBug {
       case IGNORES_MESSAGES -> change == HealthChange.MESSAGES ? stored : correct;
       case A_PARTIAL_REPORT_REPLACES ->
           isPartlyUnknown
-              ? HealthReconciler.reconcile(stored, VolumeHealthReport.of(report.conditions()), now)
+              ? HealthReconciler.reconcile(stored, VolumeHealthReport.of(report.faults()), now)
               : correct;
       case A_PARTIAL_REPORT_IS_SKIPPED -> isPartlyUnknown ? stored : correct;
       case A_PARTIAL_REPORT_EXCEEDS_THE_LIMIT ->
           isPartlyUnknown
               ? new VolumeHealthStatus(
-                  Stream.concat(report.conditions().stream(), stored.conditions().stream())
+                  Stream.concat(report.faults().stream(), stored.conditions().stream())
                       .filter(VolumeHealthCondition::isKnown)
                       .toList(),
                   correct.lastTransitionTime())

@@ -43,11 +43,11 @@ class NoFaultVanishesInTheDriverTest {
   void eachVolumeEntryArrivesOrIsNamed(@ForAll("volumeEntries") List<VolumeHealthEntry> sent) {
     driver.setHealth("vol", sent.toArray(VolumeHealthEntry[]::new));
     for (VolumeHealthReport report : pollEachRpc(Type.LIST_VOLUME_HEALTH, Type.GET_VOLUME_HEALTH)) {
-      for (Fault lost : TracedFaults.lostOfVolume(sent, report.conditions())) {
+      for (Fault lost : TracedFaults.lostOfVolume(sent, report.faults())) {
         assertLossIsNamed(lost, report.problems());
         if (lost.isKnown()) {
           var status = VolumeHealthStatusType.valueOf(lost.status());
-          assertThat(report.conditions())
+          assertThat(report.faults())
               .as("at least as severe as the lost fault")
               .allMatch(kept -> kept.status().compareTo(status) <= 0);
         }
@@ -60,11 +60,11 @@ class NoFaultVanishesInTheDriverTest {
     driver.setStorageHealth(sent.toArray(StorageBackendHealth[]::new));
     StorageHealthReport report =
         NodeHealthPoller.on(driver.channel()).poll(List.of()).storage().orElseThrow();
-    for (Fault lost : TracedFaults.lostOfStorage(sent, report.conditions())) {
+    for (Fault lost : TracedFaults.lostOfStorage(sent, report.faults())) {
       assertLossIsNamed(lost, report.problems());
       if (lost.isKnown()) {
         var status = StorageHealthStatusType.valueOf(lost.status());
-        assertThat(report.conditions())
+        assertThat(report.faults())
             .as("at least as severe as the lost fault")
             .allMatch(kept -> kept.status().compareTo(status) <= 0);
       }
@@ -95,11 +95,11 @@ class NoFaultVanishesInTheDriverTest {
       @ForAll("unhealthyReports") VolumeHealthReport sent) {
     driver.playVolumeConditions().playNodeVolumeConditions().setHealth("vol", sent);
     for (VolumeHealthReport report : pollEachRpc(Type.LIST_VOLUMES, Type.GET_VOLUME)) {
-      assertThat(report.conditions())
+      assertThat(report.faults())
           .singleElement()
           .extracting(VolumeHealthCondition::message)
           .asString()
-          .startsWith(startOfReason(sent.conditions().get(0)));
+          .startsWith(startOfReason(sent.faults().get(0)));
     }
   }
 
@@ -117,7 +117,7 @@ class NoFaultVanishesInTheDriverTest {
   }
 
   private static List<String> statusesWithStartOfReason(VolumeHealthReport report) {
-    return report.conditions().stream()
+    return report.faults().stream()
         .map(condition -> condition.status() + "/" + startOfReason(condition))
         .toList();
   }

@@ -48,7 +48,7 @@ public class ControllerCallsBenchmark {
   @Setup
   public void create() {
     handles = IntStream.range(0, volumes).mapToObj(i -> "vol-" + i).toList();
-    var stored = new VolumeHealthStatus(SLOW.conditions(), NOW);
+    var stored = new VolumeHealthStatus(SLOW.faults(), NOW);
     claims =
         handles.stream()
             .map(name ->

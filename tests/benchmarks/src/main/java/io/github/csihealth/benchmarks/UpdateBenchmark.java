@@ -55,6 +55,6 @@ public class UpdateBenchmark {
   /** The least that any client has to do. */
   @Benchmark
   public boolean onlyCompareLists() {
-    return stored.conditions().equals(report.conditions());
+    return stored.conditions().equals(report.faults());
   }
 }

@@ -201,6 +201,6 @@ class BrokenMountsTestPlan {
     VolumeHealthReport report = checks.check(volume);
     return report.isUnknown()
         ? List.of(report.toString())
-        : report.conditions().stream().map(VolumeHealthCondition::reason).toList();
+        : report.faults().stream().map(VolumeHealthCondition::reason).toList();
   }
 }

@@ -142,7 +142,7 @@ class ServedMountsTestPlan {
   }
 
   private static String reasons(VolumeHealthReport report) {
-    return Stream.concat(report.conditions().stream(), report.unknownConditions().stream())
+    return Stream.concat(report.faults().stream(), report.unknownConditions().stream())
         .map(VolumeHealthCondition::reason)
         .collect(Collectors.joining(" "));
   }

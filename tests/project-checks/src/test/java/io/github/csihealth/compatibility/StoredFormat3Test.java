@@ -138,9 +138,9 @@ class StoredFormat3Test {
   @Test
   void eventsAreRead() {
     assertThat(AnnouncedHealth.fromEvent(json(CLAIM_EVENT)).orElseThrow().conditions())
-        .isEqualTo(CLAIM_REPORT.conditions());
+        .isEqualTo(CLAIM_REPORT.faults());
     AnnouncedHealth ofPod = AnnouncedHealth.fromEvent(json(POD_EVENT)).orElseThrow();
-    assertThat(ofPod.conditions()).isEqualTo(POD_REPORT.conditions());
+    assertThat(ofPod.conditions()).isEqualTo(POD_REPORT.faults());
     assertThat(ofPod.subject().volume()).isEqualTo("data");
     assertThat(ofPod.lastSeen()).isEqualTo(STORED_AT);
   }
@@ -177,7 +177,7 @@ class StoredFormat3Test {
     controller.observePod(json(server.create(POD)));
     assertThat(server.pod("shop", "web").problems()).isEmpty();
     assertThat(server.pod("shop", "web").annotatedHealth())
-        .isEqualTo(Map.of("data", new VolumeHealthStatus(POD_REPORT.conditions(), STORED_AT)));
+        .isEqualTo(Map.of("data", new VolumeHealthStatus(POD_REPORT.faults(), STORED_AT)));
 
     controller.report("uid-3", "data", Map.of("mount", POD_REPORT), fixture.now());
     fixture.sendAfter(Duration.ofMinutes(1), controller);

@@ -174,7 +174,7 @@ public final class CautiousAudit {
       return;
     }
     recordFound(volume, report);
-    if (!report.conditions().isEmpty()) {
+    if (!report.faults().isEmpty()) {
       faults.put(volume, report);
     }
   }
@@ -184,7 +184,7 @@ public final class CautiousAudit {
    * volume inaccessible, although it may be on another node, or have moved there.
    */
   private boolean mayMeanNotFound(String volume, VolumeHealthReport report) {
-    if (report.conditions().stream().anyMatch(fault -> fault.reason().equals("VolumeNotFound"))) {
+    if (report.faults().stream().anyMatch(fault -> fault.reason().equals("VolumeNotFound"))) {
       return true;
     }
     if (!report.has(INACCESSIBLE)) {

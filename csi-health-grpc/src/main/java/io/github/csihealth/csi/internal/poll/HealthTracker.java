@@ -172,7 +172,7 @@ final class HealthTracker {
       boolean mayLackStoredConditions = unhealthy.contains(volume) && !hasKnownReport(volume);
       if (mayLackStoredConditions || response != null) {
         outcomes.listed(volume, entry);
-      } else if (!entry.conditions().isEmpty()) {
+      } else if (!entry.faults().isEmpty()) {
         merged.merge(volume, entry, VolumeHealthReport::plus);
       }
     });

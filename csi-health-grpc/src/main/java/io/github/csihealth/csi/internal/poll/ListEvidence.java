@@ -63,7 +63,7 @@ record ListEvidence(
     if (!driver.isCentralWithHealthList()) {
       return Set.of();
     }
-    return Maps.filterValues(followUpReports(), report -> !report.conditions().isEmpty()).keySet();
+    return Maps.filterValues(followUpReports(), report -> !report.faults().isEmpty()).keySet();
   }
 
   /**

@@ -97,7 +97,7 @@ final class ListedHealth {
    * allocating another report. False does not prove that they differ.
    */
   private static boolean isCertainlySame(VolumeHealthReport report, VolumeHealth health) {
-    List<VolumeHealthCondition> conditions = report.conditions();
+    List<VolumeHealthCondition> conditions = report.faults();
     if (conditions.size() != health.getHealthStatusesCount() || !report.problems().isEmpty()) {
       return false;
     }

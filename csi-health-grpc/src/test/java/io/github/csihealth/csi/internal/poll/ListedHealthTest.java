@@ -63,6 +63,6 @@ class ListedHealthTest {
   private VolumeHealthCondition list(VolumeHealthEntry entry) {
     listed.startList();
     listed.add(VolumeHealth.newBuilder().setVolumeId("v1").addHealthStatuses(entry).build());
-    return getOnlyElement(getOnlyElement(listed.completeList().values()).conditions());
+    return getOnlyElement(getOnlyElement(listed.completeList().values()).faults());
   }
 }

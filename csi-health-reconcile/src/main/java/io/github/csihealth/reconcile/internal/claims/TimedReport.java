@@ -41,7 +41,7 @@ public record TimedReport(
 
   /** Whether the driver has found a fault, although another of its checks has failed. */
   boolean isPartlyUnknown() {
-    return isUnknown() && !report.conditions().isEmpty();
+    return isUnknown() && !report.faults().isEmpty();
   }
 
   /** Returns the status that follows from this report, by the rules of this Kubernetes version. */
@@ -54,8 +54,8 @@ public record TimedReport(
 
   /** Whether the health went from healthy to unknown, or back. */
   boolean flipsHealthyAndUnknown(TimedReport previous) {
-    return report.conditions().isEmpty()
-        && previous.report.conditions().isEmpty()
+    return report.faults().isEmpty()
+        && previous.report.faults().isEmpty()
         && isUnknown() != previous.isUnknown();
   }
 }

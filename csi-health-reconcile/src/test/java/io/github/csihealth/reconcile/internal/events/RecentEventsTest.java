@@ -10,9 +10,8 @@ import org.junit.jupiter.api.Test;
 
 class RecentEventsTest {
   private final RecentEvents recent = new RecentEvents();
-  private final HealthEvent offline =
-      HealthEvent.of(new VolumeHealthStatus(OFFLINE.conditions(), T0));
-  private final HealthEvent slow = HealthEvent.of(new VolumeHealthStatus(SLOW.conditions(), T0));
+  private final HealthEvent offline = HealthEvent.of(new VolumeHealthStatus(OFFLINE.faults(), T0));
+  private final HealthEvent slow = HealthEvent.of(new VolumeHealthStatus(SLOW.faults(), T0));
 
   /** The rejected update may follow one that was stored, and whose response was lost. */
   @Test

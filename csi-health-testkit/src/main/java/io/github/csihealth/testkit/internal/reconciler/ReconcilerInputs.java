@@ -235,7 +235,7 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
    * stored unknown statuses or too many conditions.
    */
   private List<C> faultsOf(Health<C> stored) {
-    return kind.report(kind.conditionsOf(stored)).conditions().stream().limit(maxSize).toList();
+    return kind.report(kind.conditionsOf(stored)).faults().stream().limit(maxSize).toList();
   }
 
   /**

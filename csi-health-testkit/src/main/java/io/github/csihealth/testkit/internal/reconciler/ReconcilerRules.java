@@ -155,7 +155,7 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
     if (call.hasIgnoredCondition()) {
       return UNKNOWN_STATUSES_ARE_TOLERATED;
     }
-    return ruleFor(call.kind().conditionsOf(call.stored()), call.report().conditions());
+    return ruleFor(call.kind().conditionsOf(call.stored()), call.report().faults());
   }
 
   /** Returns the rule that says what must happen when one known report follows another. */
@@ -201,7 +201,7 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
 
   private void checkKnownReport() {
     checkConditions(
-        mainRuleOf(call), kind.conditionsOf(stored), kind.conditionsOf(next), report.conditions());
+        mainRuleOf(call), kind.conditionsOf(stored), kind.conditionsOf(next), report.faults());
     if (report.isHealthy() && next.isHealthy()) {
       boolean mustStoreHealthy = functionStoresHealthy || isReportedHealthy(stored);
       boolean healthyMatchesVersion = isReportedHealthy(next) == mustStoreHealthy;
@@ -214,7 +214,7 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
   }
 
   private void checkUnrecognizedStatusIsIgnored() {
-    var without = new Reconciliation<>(kind, stored, kind.report(report.conditions()), call.now());
+    var without = new Reconciliation<>(kind, stored, kind.report(report.faults()), call.now());
     Health<C> expected = function.apply(without);
     // Like the kubelet of v1.38, a function may store a further condition Unknown.
     boolean hasUnknown = next.conditions().stream().anyMatch(each -> !each.isKnown());
@@ -263,7 +263,7 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
       Reconciliation<C> call) {
     // The set keeps the first condition of each key. The report goes in first, so that its messages
     // replace the stored messages.
-    var union = new TreeSet<>(call.report().conditions());
+    var union = new TreeSet<>(call.report().faults());
     union.addAll(call.kind().conditionsOf(call.stored()));
     union.removeIf(condition -> !condition.isKnown());
     return union;

@@ -11,12 +11,12 @@ public record Reconciliation<C extends HealthCondition<C>>(
 
   /** Whether the report has conditions, and a part of its checks has failed. */
   public boolean isPartlyUnknown() {
-    return report.isUnknown() && !report.conditions().isEmpty();
+    return report.isUnknown() && !report.faults().isEmpty();
   }
 
   /** Whether the report is a failed check, or has only unrecognized statuses. */
   public boolean isWhollyUnknown() {
-    return report.isUnknown() && report.conditions().isEmpty();
+    return report.isUnknown() && report.faults().isEmpty();
   }
 
   public boolean isFailedCheck() {
@@ -45,10 +45,10 @@ public record Reconciliation<C extends HealthCondition<C>>(
       return "only unrecognized statuses, " + report.unknownConditions();
     }
     if (isPartlyUnknown()) {
-      return report.conditions() + ", combined with a failed check";
+      return report.faults() + ", combined with a failed check";
     }
     if (hasIgnoredCondition()) {
-      return report.conditions() + ", beside an unrecognized status";
+      return report.faults() + ", beside an unrecognized status";
     }
     return report.toString();
   }

@@ -15,8 +15,7 @@ class StepTest {
   @Test
   void theMildestAndWorstConditionsDoNotDependOnTheOrderOfTheReport() {
     var offline = new VolumeHealthCondition(INACCESSIBLE, "Offline", "");
-    var step =
-        new Step(Step.Kind.API_OUTAGE, "a", VolumeHealthReport.of(slow, offline).conditions());
+    var step = new Step(Step.Kind.API_OUTAGE, "a", VolumeHealthReport.of(slow, offline).faults());
 
     assertThat(step.mildestCondition()).isEqualTo(slow);
     assertThat(step.worstCondition()).isEqualTo(offline);

@@ -60,7 +60,7 @@ class VendorApiTest {
 
       assertThat(vendor.lookups).containsExactly("failing", "a/b&c", "new");
       assertThat(reports).containsOnlyKeys("listed", "a/b&c", "new");
-      assertThat(reports.get("a/b&c").conditions()).hasToString("[Inaccessible/VolumeNotFound]");
+      assertThat(reports.get("a/b&c").faults()).hasToString("[Inaccessible/VolumeNotFound]");
       assertThat(reports.get("new")).isEqualTo(VolumeHealthReport.HEALTHY);
     }
   }

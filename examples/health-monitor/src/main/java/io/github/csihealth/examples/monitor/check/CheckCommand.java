@@ -63,7 +63,7 @@ public final class CheckCommand implements Callable<Integer> {
           };
       // A check that could not run is shown after the faults that the others have found.
       List<VolumeHealthCondition> conditions =
-          Stream.concat(report.conditions().stream(), report.unknownConditions().stream()).toList();
+          Stream.concat(report.faults().stream(), report.unknownConditions().stream()).toList();
       return new Item(path.toString(), health, conditions, found.layers());
     }
 

@@ -73,7 +73,7 @@ final class MountChecks {
    */
   private void exitIfStuckInUnusedMount(Set<Path> inUse) throws ExitException {
     Set<Path> unhealthy =
-        Maps.filterValues(lastReports, report -> !report.conditions().isEmpty()).keySet();
+        Maps.filterValues(lastReports, report -> !report.faults().isEmpty()).keySet();
     for (Path path : Sets.difference(unhealthy, inUse)) {
       if (mounts.inspectAll(List.of(path)).values().stream().anyMatch(MountInspection::isStuck)) {
         throw new ExitException(
@@ -110,7 +110,7 @@ final class MountChecks {
   }
 
   private static boolean isDenied(VolumeHealthReport report) {
-    return report.conditions().isEmpty()
+    return report.faults().isEmpty()
         && report.unknownConditions().stream()
             .anyMatch(condition -> condition.message().contains("Permission denied"));
   }

@@ -308,7 +308,7 @@ final class VolumeChecks implements AutoCloseable {
       VolumeHealthReport report = Objects.requireNonNull(mountReports.get(volume));
       failedMounts.forgetIfUsable(volume, report);
       failedMounts.rememberIfInaccessible(
-          volume, new VolumeHealthStatus(report.conditions(), now), now);
+          volume, new VolumeHealthStatus(report.faults(), now), now);
     }
     waiting.mountedWithConditions(waiting.combineByPath(mountReports)).forEach(results::addWaiting);
 

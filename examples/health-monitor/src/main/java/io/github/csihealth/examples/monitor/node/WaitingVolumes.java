@@ -90,7 +90,7 @@ record WaitingVolumes(List<NodeVolume> mounted, List<AwaitedVolume> unmounted) {
     for (NodeVolume volume : mounted) {
       VolumeHealthReport check = Objects.requireNonNull(checks.get(volume.path()));
       var conditions =
-          ImmutableList.copyOf(Iterables.concat(check.conditions(), check.unknownConditions()));
+          ImmutableList.copyOf(Iterables.concat(check.faults(), check.unknownConditions()));
       if (!conditions.isEmpty()) {
         volumes.add(
             new NodeMetrics.Volume(volume.pod(), volume.spec(), volume.driver(), conditions));

@@ -147,7 +147,7 @@ class TakeoverRealIT {
     assertThat(stored.health().lastTransitionTime()).isNotNull();
     assertThat(stored.health().conditions())
         .hasSameSizeAs(UNHEALTHY)
-        .isEqualTo(HealthMapping.toReport(FakeDriver.health("orders", UNHEALTHY)).conditions());
+        .isEqualTo(HealthMapping.toReport(FakeDriver.health("orders", UNHEALTHY)).faults());
     return stored;
   }
 

@@ -102,7 +102,7 @@ class NodeAgentTest {
   @Test
   void aTerminatingPodKeepsItsStoredFaultWhileItsPvcCannotBeRead() throws IOException {
     agent.runPodWithLostMount("web", "plain");
-    var stored = new VolumeHealthStatus(MountFault.HUNG.report("").conditions(), Instant.EPOCH);
+    var stored = new VolumeHealthStatus(MountFault.HUNG.report("").faults(), Instant.EPOCH);
     annotateWeb(stored);
     addFinalizer("web");
     server.delete("pods", "shop", "web");
@@ -207,7 +207,7 @@ class NodeAgentTest {
     driver.named("other");
     agent.runPodWithHealthyMount("web", "polled");
     var stored =
-        new VolumeHealthStatus(MountFault.FULL.report("").conditions(), Instant.EPOCH)
+        new VolumeHealthStatus(MountFault.FULL.report("").faults(), Instant.EPOCH)
             .with(VolumeHealthCondition.abnormal(""));
     annotateWeb(stored);
     agent.startAnnotating();

@@ -53,12 +53,12 @@ class TerminatingVolumesTest {
   })
   void aFaultStaysAndTheUnmountIsStuckAfterFiveMinutes(
       boolean wasHung, int seconds, String reasons) {
-    var hung = new VolumeHealthStatus(MountFault.HUNG.report("").conditions(), GRACE_PERIOD_END);
+    var hung = new VolumeHealthStatus(MountFault.HUNG.report("").faults(), GRACE_PERIOD_END);
     VolumeHealthStatus known = wasHung ? hung : VolumeHealthStatus.ABSENT;
 
     var faults = TerminatingVolumes.faultsOf(volume, known, GRACE_PERIOD_END.plusSeconds(seconds));
 
-    assertThat(faults.conditions().stream().map(VolumeHealthCondition::reason).toList())
+    assertThat(faults.faults().stream().map(VolumeHealthCondition::reason).toList())
         .hasToString(reasons);
   }
 

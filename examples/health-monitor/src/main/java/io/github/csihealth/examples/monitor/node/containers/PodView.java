@@ -72,7 +72,7 @@ public record PodView(
 
   private static VolumeHealthReport withoutReadOnly(VolumeHealthReport report) {
     return VolumeHealthReport.of(
-        report.conditions().stream()
+        report.faults().stream()
             .filter(condition -> !condition.reason().equals(MountFault.READ_ONLY.reason()))
             .toList());
   }
@@ -148,7 +148,7 @@ public record PodView(
     VolumeHealthReport check = Objects.requireNonNull(checks.get(volume.pathOf(subPath)));
     String where =
         "subPath at " + subPath.mountPath() + " in container " + subPath.container().name() + ": ";
-    return Stream.concat(check.conditions().stream(), check.unknownConditions().stream())
+    return Stream.concat(check.faults().stream(), check.unknownConditions().stream())
         .filter(found -> !hasSameStatusAndReason(ofVolume, found))
         // Drop MountMissing: the subPath is mounted now, so that happened after its check.
         .filter(found -> !found.reason().equals(MountFault.MISSING.reason()))
@@ -159,7 +159,7 @@ public record PodView(
   private static boolean hasSameStatusAndReason(
       VolumeHealthReport report, VolumeHealthCondition condition) {
     // Unlike equals, compareTo ignores the message.
-    return report.conditions().stream().anyMatch(other -> other.compareTo(condition) == 0);
+    return report.faults().stream().anyMatch(other -> other.compareTo(condition) == 0);
   }
 
   /**

@@ -91,8 +91,8 @@ final class HeldMountsFixture {
   String runRound() throws IOException {
     VolumeHealthReport report = checkVolumes().get(0);
     // Containers start ten seconds apart, so this is after the last start and before the next.
-    stored = new VolumeHealthStatus(report.conditions(), containerStart.plusSeconds(5));
-    return Stream.concat(report.conditions().stream(), report.unknownConditions().stream())
+    stored = new VolumeHealthStatus(report.faults(), containerStart.plusSeconds(5));
+    return Stream.concat(report.faults().stream(), report.unknownConditions().stream())
         .map(condition -> condition.statusText() + "/" + condition.reason())
         .collect(joining(", "));
   }
