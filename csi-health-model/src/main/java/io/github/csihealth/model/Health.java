@@ -18,11 +18,9 @@ public sealed interface Health<C extends HealthCondition<C>>
     permits VolumeHealthStatus, StorageHealthStatus, HealthReport {
 
   /**
-   * Returns the conditions, most severe first, with one per {@linkplain HealthCondition key}.
+   * Returns all conditions, both adverse and unknown, most severe first, with one per {@linkplain
+   * HealthCondition key}. The list is empty exactly if this {@linkplain #isHealthy is healthy}.
    * {@code Healthy} is a {@link #state}, and never appears here.
-   *
-   * <p>An empty list does not imply health, because a wholly unknown report has no conditions
-   * either. Use {@link #isHealthy}.
    */
   List<C> conditions();
 
@@ -42,27 +40,36 @@ public sealed interface Health<C extends HealthCondition<C>>
    * HealthState#NOT_REPORTED}; use {@link #state} to require an explicit report.
    */
   default boolean isHealthy() {
-    return conditions().isEmpty() && state() != HealthState.UNKNOWN;
+    return conditions().isEmpty();
   }
 
-  /** Returns the most severe of the {@link #conditions}, or empty if there are none. */
+  /**
+   * Returns the most severe of a status's {@link #conditions} or of a report's {@link #faults}, or
+   * empty if there are none.
+   */
   default Optional<C> worst() {
-    return conditions().stream().findFirst();
+    return comparedConditions(this).stream().findFirst();
   }
 
   /**
    * Returns the conditions that {@code next} adds, removes and changes, compared with this health.
-   * Transition times are ignored.
+   * Transition times are ignored, and so are the unknown conditions of a report.
    *
    * <p>If {@code next} is an {@linkplain HealthReport#isUnknown unknown report}, even in part, it
    * removes nothing, because a failed check does not show that a fault has ended.
    */
   default HealthDiff<C> diff(Health<C> next) {
     requireNonNull(next, "next");
-    List<C> after = next.conditions();
+    List<C> after = comparedConditions(next);
+    List<C> before = comparedConditions(this);
     if (next instanceof HealthReport<C> report && report.isUnknown()) {
-      after = SortedConditions.union(after, conditions());
+      after = SortedConditions.union(after, before);
     }
-    return HealthDiff.between(conditions(), after);
+    return HealthDiff.between(before, after);
+  }
+
+  /** Leaves out the unknown conditions of a report, which only say that it is incomplete. */
+  private static <C extends HealthCondition<C>> List<C> comparedConditions(Health<C> health) {
+    return health instanceof HealthReport ? health.faults() : health.conditions();
   }
 }

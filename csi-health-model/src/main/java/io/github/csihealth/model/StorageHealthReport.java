@@ -33,8 +33,7 @@ import org.jspecify.annotations.Nullable;
  * does not list that.
  *
  * <p>{@link #equals} also compares the {@link #problems()}, so a repaired report does not equal one
- * that was created from the repaired conditions. To ignore repairs, compare {@link #conditions()}
- * and {@link #isUnknown()}.
+ * that was created from the repaired conditions. To ignore repairs, compare {@link #conditions()}.
  */
 public final class StorageHealthReport extends HealthReport<StorageHealthCondition> {
 
@@ -100,29 +99,24 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
   /**
    * Returns what is known if this report follows an earlier one. Normally that is this report. If
    * it is {@linkplain #isUnknown unknown}, even in part, the result is unknown too, and keeps the
-   * earlier conditions. If there are more than 16 in all, the most severe stay, and {@link
+   * earlier faults. If there are more than 16 in all, the most severe stay, and {@link
    * #problems} says so.
    */
   public StorageHealthReport after(@Nullable StorageHealthReport earlier) {
     if (!isUnknown() || earlier == null) {
       return this;
     }
-    StorageHealthReport known = of(SortedConditions.union(faults(), earlier.faults()));
-    StorageHealthReport unknown = of(unknownConditions());
-    return combine(List.of(known, unknown)); // Unlike of(), this keeps unrecognized statuses.
+    return withEarlierFaults(this, earlier, StorageHealthReport::new);
   }
 
-  /**
-   * Returns whether any of the {@link #conditions} or {@link #unknownConditions} has exactly this
-   * status. See also {@link #hasAtLeast}.
-   */
+  /** Returns whether any condition has exactly this status. See also {@link #hasAtLeast}. */
   public boolean has(StorageHealthStatusType status) {
     requireNonNull(status, "status");
-    return all().stream().anyMatch(condition -> condition.status() == status);
+    return conditions().stream().anyMatch(condition -> condition.status() == status);
   }
 
   /**
-   * Returns whether any condition has this severity or a worse one. Unknown health is not a fault,
+   * Returns whether any fault has this severity or a worse one. Unknown health is not a fault,
    * so false does not mean {@linkplain #isHealthy healthy}.
    *
    * @throws IllegalArgumentException if {@code severity} is {@code UNKNOWN}
@@ -130,6 +124,11 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
   public boolean hasAtLeast(StorageHealthStatusType severity) {
     StorageHealthStatusType.checkIsSeverity(severity);
     return faults().stream().anyMatch(condition -> condition.status().isAtLeast(severity));
+  }
+
+  @Override
+  StorageHealthCondition failedCheck() {
+    return UNKNOWN.conditions().getFirst();
   }
 
   /**

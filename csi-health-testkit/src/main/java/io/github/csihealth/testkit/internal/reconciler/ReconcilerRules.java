@@ -304,6 +304,10 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
   private void checkUnknownReport() {
     boolean looksHealthy = becomesHealthy() || keepsOutdatedHealthy();
     require(mainRuleOf(call), !looksHealthy, "unknown health must not look healthy");
+    require(
+        mainRuleOf(call),
+        !addsUnrecognizedStatus(),
+        "the API server rejects an unrecognized status. If report.isUnknown(), keep the stored status, as HealthReconciler.reconcile does");
     if (call.isFailedCheck()) {
       require(
           FAILED_RPCS_CLEAR_NOTHING,
@@ -345,6 +349,13 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
     boolean addsHealthy = isReportedHealthy(next) && !isReportedHealthy(stored);
     boolean clearsConditions = next.isHealthy() && !stored.isHealthy();
     return addsHealthy || clearsConditions;
+  }
+
+  /** Whether the result has the name of an unrecognized status that was not stored before. */
+  private boolean addsUnrecognizedStatus() {
+    return kind.conditionsOf(next).stream()
+        .filter(each -> !kind.conditionsOf(stored).contains(each))
+        .anyMatch(each -> !each.equals(kind.withoutStatusText(each)));
   }
 
   /** Whether the result keeps an explicit {@code Healthy} that the unknown report must remove. */

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -236,7 +237,9 @@ final class VolumeChecks implements AutoCloseable {
     if (!poll.isReachable()) {
       return mountReport.unknownConditions();
     }
-    return VolumeHealthReport.combine(List.of(mountReport, driverReport)).unknownConditions();
+    var unknown = new ArrayList<>(mountReport.unknownConditions());
+    unknown.addAll(driverReport.unknownConditions());
+    return VolumeHealthReport.of(unknown).conditions();
   }
 
   /**
