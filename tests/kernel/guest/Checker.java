@@ -1,6 +1,5 @@
 import io.github.csihealth.csi.driver.HealthRequest;
 import io.github.csihealth.csi.mount.MountHealth;
-import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.HealthReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -82,8 +81,7 @@ public final class Checker {
   private static String describe(HealthReport<?> report) {
     return report.isHealthy()
         ? "Healthy"
-        : Stream.<HealthCondition<?>>concat(
-                report.faults().stream(), report.unknownConditions().stream())
+        : report.conditions().stream()
             .map(each -> each.toString().replaceFirst(": (.*)", " [$1]"))
             .collect(Collectors.joining(" + "));
   }

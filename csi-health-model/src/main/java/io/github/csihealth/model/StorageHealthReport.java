@@ -99,8 +99,8 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
   /**
    * Returns what is known if this report follows an earlier one. Normally that is this report. If
    * it is {@linkplain #isUnknown unknown}, even in part, the result is unknown too, and keeps the
-   * earlier faults. If there are more than 16 in all, the most severe stay, and {@link
-   * #problems} says so.
+   * earlier faults. If there are more than 16 in all, the most severe stay, and {@link #problems}
+   * says so.
    */
   public StorageHealthReport after(@Nullable StorageHealthReport earlier) {
     if (!isUnknown() || earlier == null) {
@@ -116,8 +116,8 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
   }
 
   /**
-   * Returns whether any fault has this severity or a worse one. Unknown health is not a fault,
-   * so false does not mean {@linkplain #isHealthy healthy}.
+   * Returns whether any fault has this severity or a worse one. Unknown health is not a fault, so
+   * false does not mean {@linkplain #isHealthy healthy}.
    *
    * @throws IllegalArgumentException if {@code severity} is {@code UNKNOWN}
    */

@@ -63,7 +63,8 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
   public HealthAssert<A, S, C> isUnknown() {
     boolean isWhollyUnknown = health().state() == HealthState.UNKNOWN;
     boolean isPartlyUnknown =
-        !isWhollyUnknown && actual instanceof HealthReport<?> report && report.isUnknown();
+        actual instanceof HealthReport<?> report
+            && report.outcome() == HealthReport.Outcome.PARTLY_UNKNOWN;
     String advice =
         isPartlyUnknown
             ? "\nThe report is only partly unknown. To accept that, use assertThat(report.isUnknown()).isTrue()"

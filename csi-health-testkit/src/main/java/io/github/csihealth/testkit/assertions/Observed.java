@@ -15,7 +15,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,8 +45,7 @@ record Observed<C extends HealthCondition<C>>(
   }
 
   static <C extends HealthCondition<C>> Observed<C> of(HealthReport<C> report) {
-    return new Observed<>(
-        report.state(), allConditions(report).toList(), report.problems(), /* time= */ null);
+    return new Observed<>(report.state(), report.conditions(), report.problems(), /* time= */ null);
   }
 
   /**
@@ -58,7 +56,8 @@ record Observed<C extends HealthCondition<C>>(
     var conditions = new ArrayList<VolumeHealthCondition>();
     for (var entry : health.getHealthStatusesList()) {
       var single = VolumeHealth.newBuilder().addHealthStatuses(entry).build();
-      allConditions(VolumeEntries.toReport(single))
+      VolumeEntries.toReport(single)
+          .conditions()
           .forEach(c -> conditions.add(c.with(entry.getReason(), entry.getMessage())));
     }
     var report = VolumeEntries.toReport(health);
@@ -74,15 +73,12 @@ record Observed<C extends HealthCondition<C>>(
     var conditions = new ArrayList<StorageHealthCondition>();
     for (var entry : response.getBackendHealthList()) {
       var single = NodeGetStorageHealthResponse.newBuilder().addBackendHealth(entry).build();
-      allConditions(HealthMapping.toReport(single))
+      HealthMapping.toReport(single)
+          .conditions()
           .forEach(c -> conditions.add(c.with(entry.getReason(), entry.getMessage())));
     }
     var report = HealthMapping.toReport(response);
     return new Observed<>(report.state(), conditions, report.problems(), /* time= */ null);
-  }
-
-  private static <C extends HealthCondition<C>> Stream<C> allConditions(HealthReport<C> report) {
-    return Stream.concat(report.faults().stream(), report.unknownConditions().stream());
   }
 
   /** Whether nothing is unreadable or unknown, so that the list of conditions is complete. */

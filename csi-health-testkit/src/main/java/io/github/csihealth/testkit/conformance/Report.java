@@ -36,7 +36,7 @@ record Report(List<Entry> entries, List<String> problems) {
 
   /** The reason of the marker that says that the other entries may be incomplete. */
   private static final String HEALTH_UNKNOWN =
-      VolumeHealthReport.UNKNOWN.unknownConditions().get(0).reason();
+      VolumeHealthReport.UNKNOWN.conditions().getFirst().reason();
 
   /**
    * The reason of the marker that says that a volume's other entries repeat an earlier response.

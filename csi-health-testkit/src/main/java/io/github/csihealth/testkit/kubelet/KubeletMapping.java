@@ -29,7 +29,7 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
   private static final int MAX_CONDITIONS = 16;
   private static final String INVALID_REASON = "InvalidDriverReason";
   private static final String FAILED_CHECK_REASON =
-      VolumeHealthReport.UNKNOWN.unknownConditions().get(0).reason();
+      VolumeHealthReport.UNKNOWN.conditions().getFirst().reason();
 
   List<VolumeHealthCondition> toVolumeConditions(List<VolumeHealthEntry> entries) {
     List<VolumeHealthCondition> conditions =

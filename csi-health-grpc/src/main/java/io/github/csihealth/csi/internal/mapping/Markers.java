@@ -12,7 +12,7 @@ public final class Markers {
 
   /** The text {@code HealthUnknown}, for which the model has no public constant. */
   private static final String FAILED_CHECK_REASON =
-      VolumeHealthReport.UNKNOWN.unknownConditions().get(0).reason();
+      VolumeHealthReport.UNKNOWN.conditions().getFirst().reason();
 
   /**
    * Marks a failed check, with the reason {@code HealthUnknown}. There may be more faults than any

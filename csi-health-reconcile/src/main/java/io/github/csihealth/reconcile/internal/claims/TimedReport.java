@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.internal.claims;
 
+import io.github.csihealth.model.HealthReport.Outcome;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -41,7 +42,7 @@ public record TimedReport(
 
   /** Whether the driver has found a fault, although another of its checks has failed. */
   boolean isPartlyUnknown() {
-    return isUnknown() && !report.faults().isEmpty();
+    return report.outcome() == Outcome.PARTLY_UNKNOWN;
   }
 
   /** Returns the status that follows from this report, by the rules of this Kubernetes version. */

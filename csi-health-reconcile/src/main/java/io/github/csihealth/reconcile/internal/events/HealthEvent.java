@@ -90,8 +90,7 @@ public record HealthEvent(String reason, String conditionKeys, String message, P
   /** The Event for the health of a driver's storage backend. Unknown conditions are left out. */
   public static HealthEvent ofBackend(String driver, StorageHealthStatus health) {
     String prefix = "The storage backend of driver " + driver + " has ";
-    List<StorageHealthCondition> known =
-        health.conditions().stream().filter(StorageHealthCondition::isKnown).toList();
+    List<StorageHealthCondition> known = health.faults();
     if (known.isEmpty()) {
       return new HealthEvent(
           BACKEND_RECOVERED_REASON, NO_KEYS, prefix + "no condition", Priority.RECOVERY);

@@ -1,6 +1,5 @@
 package io.github.csihealth.reconcile.internal.write;
 
-import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.HealthChange;
 
@@ -20,9 +19,7 @@ public final class AdverseHealth {
     if (status.conditions().getLast().isKnown()) {
       return status;
     }
-    return new VolumeHealthStatus(
-        status.conditions().stream().filter(VolumeHealthCondition::isKnown).toList(),
-        status.lastTransitionTime());
+    return new VolumeHealthStatus(status.faults(), status.lastTransitionTime());
   }
 
   /** Whether both have the same adverse statuses and reasons. Messages and times are ignored. */

@@ -51,7 +51,7 @@ public interface HealthKind<C extends HealthCondition<C>> {
 
   /** Returns a condition with the status {@code Unknown}, as Kubernetes v1.38 can store it. */
   default C unknown() {
-    return failedCheck().unknownConditions().get(0);
+    return failedCheck().conditions().getFirst();
   }
 
   /** Describes a transition time, as the end of a phrase in a failure message. */

@@ -3,20 +3,21 @@ package io.github.csihealth.testkit.internal.reconciler;
 import io.github.csihealth.model.Health;
 import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.HealthReport;
+import io.github.csihealth.model.HealthReport.Outcome;
 import java.time.Instant;
 
 /** The arguments of one call of a reconcile function. */
 public record Reconciliation<C extends HealthCondition<C>>(
     HealthKind<C> kind, Health<C> stored, HealthReport<C> report, Instant now) {
 
-  /** Whether the report has conditions, and a part of its checks has failed. */
+  /** Whether the report has faults, and a part of its checks has failed. */
   public boolean isPartlyUnknown() {
-    return report.isUnknown() && !report.faults().isEmpty();
+    return report.outcome() == Outcome.PARTLY_UNKNOWN;
   }
 
   /** Whether the report is a failed check, or has only unrecognized statuses. */
   public boolean isWhollyUnknown() {
-    return report.isUnknown() && report.faults().isEmpty();
+    return report.outcome() == Outcome.UNKNOWN;
   }
 
   public boolean isFailedCheck() {
@@ -42,7 +43,7 @@ public record Reconciliation<C extends HealthCondition<C>>(
       return report.getClass().getSimpleName() + ".UNKNOWN, as after a failed check";
     }
     if (isWhollyUnknown()) {
-      return "only unrecognized statuses, " + report.unknownConditions();
+      return "only unrecognized statuses, " + report.conditions();
     }
     if (isPartlyUnknown()) {
       return report.faults() + ", combined with a failed check";

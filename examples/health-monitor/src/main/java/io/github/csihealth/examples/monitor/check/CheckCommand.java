@@ -61,10 +61,7 @@ public final class CheckCommand implements Callable<Integer> {
             case UNHEALTHY -> "Unhealthy";
             default -> "Unknown";
           };
-      // A check that could not run is shown after the faults that the others have found.
-      List<VolumeHealthCondition> conditions =
-          Stream.concat(report.faults().stream(), report.unknownConditions().stream()).toList();
-      return new Item(path.toString(), health, conditions, found.layers());
+      return new Item(path.toString(), health, report.conditions(), found.layers());
     }
 
     /** Returns a table row for each condition, or a single row if there is none. */

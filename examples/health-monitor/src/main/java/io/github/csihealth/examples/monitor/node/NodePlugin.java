@@ -174,7 +174,7 @@ final class NodePlugin implements AutoCloseable {
   /** Returns the condition that explains an unknown report of this driver. */
   VolumeHealthCondition pollFailedCondition() {
     // Take the only condition of the generic unknown report, and give it a message.
-    VolumeHealthCondition generic = VolumeHealthReport.UNKNOWN.unknownConditions().get(0);
+    VolumeHealthCondition generic = VolumeHealthReport.UNKNOWN.conditions().getFirst();
     return generic.with(
         generic.reason(), "polling driver " + name + " failed; see the agent's log");
   }

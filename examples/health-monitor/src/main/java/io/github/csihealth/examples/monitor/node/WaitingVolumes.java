@@ -1,7 +1,5 @@
 package io.github.csihealth.examples.monitor.node;
 
-import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Iterables;
 import io.github.csihealth.examples.monitor.node.containers.HostMounts;
 import io.github.csihealth.examples.monitor.node.discovery.AwaitedVolume;
 import io.github.csihealth.examples.monitor.node.discovery.NodeVolume;
@@ -89,11 +87,10 @@ record WaitingVolumes(List<NodeVolume> mounted, List<AwaitedVolume> unmounted) {
     var volumes = new ArrayList<NodeMetrics.Volume>();
     for (NodeVolume volume : mounted) {
       VolumeHealthReport check = Objects.requireNonNull(checks.get(volume.path()));
-      var conditions =
-          ImmutableList.copyOf(Iterables.concat(check.faults(), check.unknownConditions()));
-      if (!conditions.isEmpty()) {
+      if (!check.isHealthy()) {
         volumes.add(
-            new NodeMetrics.Volume(volume.pod(), volume.spec(), volume.driver(), conditions));
+            new NodeMetrics.Volume(
+                volume.pod(), volume.spec(), volume.driver(), check.conditions()));
       }
     }
     return volumes;

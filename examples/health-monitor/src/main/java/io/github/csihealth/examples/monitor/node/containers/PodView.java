@@ -148,7 +148,7 @@ public record PodView(
     VolumeHealthReport check = Objects.requireNonNull(checks.get(volume.pathOf(subPath)));
     String where =
         "subPath at " + subPath.mountPath() + " in container " + subPath.container().name() + ": ";
-    return Stream.concat(check.faults().stream(), check.unknownConditions().stream())
+    return check.conditions().stream()
         .filter(found -> !hasSameStatusAndReason(ofVolume, found))
         // Drop MountMissing: the subPath is mounted now, so that happened after its check.
         .filter(found -> !found.reason().equals(MountFault.MISSING.reason()))
