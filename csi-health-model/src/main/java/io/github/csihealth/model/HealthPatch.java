@@ -41,11 +41,20 @@ import org.jspecify.annotations.Nullable;
  * csi-health-reconcile} do all of that. {@code HealthReconciler.annotationPatchFor} only stores the
  * health that was dropped.
  *
- * <p>Pass a status that {@code HealthReconciler.reconcile} returned for the same {@link
- * KubernetesVersion}, so that the API server accepts it. A status that is {@link
- * HealthState#NOT_REPORTED} clears the stored health. Kubernetes v1.37 cannot store {@code Healthy}
- * or {@code Unknown}: for that version, an explicitly healthy status clears the health too, and an
- * unknown condition causes an {@link IllegalArgumentException}.
+ * <p>Pass the status that {@code HealthReconciler.reconcile} returns for the object's stored health
+ * and the same {@link KubernetesVersion}. A status that is {@link HealthState#NOT_REPORTED} clears
+ * the stored health. Kubernetes v1.37 cannot store {@code Healthy}, so for that version an
+ * explicitly healthy status clears the health too.
+ *
+ * <p>Two kinds of status, which {@code reconcile} never returns, are <i>rejected</i> with an {@link
+ * IllegalArgumentException}:
+ *
+ * <ul>
+ *   <li>For v1.37, a status with an unknown condition, unless the object already has those very
+ *       conditions.
+ *   <li>A status that drops a stored fault, although it has a failed check, or has only
+ *       unrecognized statuses.
+ * </ul>
  *
  * <p>A merge patch replaces a list as a whole, so a patch from an outdated object could erase a
  * newer fault. Each patch therefore carries the object's {@code resourceVersion} as a precondition.
@@ -60,6 +69,9 @@ public record HealthPatch(@EmptyIfMissing String path, @EmptyIfMissing String bo
   /** The fields that hold health in a list entry of a pod or a CSINode, in any version. */
   private static final List<String> HEALTH_FIELDS =
       List.of("healthStatus", "healthConditions", "lastTransitionTime");
+
+  private static final String USE_THE_RECONCILER =
+      "compute the status from the stored health and the report, with HealthReconciler.reconcile";
 
   public HealthPatch {
     requireNonNull(path, "path");
@@ -80,14 +92,15 @@ public record HealthPatch(@EmptyIfMissing String path, @EmptyIfMissing String bo
    * @param claim the PVC as the API server returned it. Its UID and {@code resourceVersion} are the
    *     patch's preconditions, unless they are empty
    * @param health the result of {@code HealthReconciler.reconcile} for the same version
-   * @throws IllegalArgumentException if the version is v1.37 and a condition is unknown
+   * @throws IllegalArgumentException if the status is {@linkplain HealthPatch rejected}
    */
   public static HealthPatch ofClaim(
       Claim claim, VolumeHealthStatus health, KubernetesVersion version) {
     requireNonNull(claim, "claim");
     requireNonNull(health, "health");
     requireNonNull(version, "version");
-    checkStorable(health, version);
+    checkVersionStores(health, claim.health(), version);
+    checkKeepsFaults(health, claim.healthIn(HealthPlace.STATUS));
     var patch = JsonNodeFactory.instance.objectNode();
     ObjectNode metadata = patch.putObject("metadata").put("uid", claim.uid());
     if (!claim.resourceVersion().isEmpty()) {
@@ -114,7 +127,7 @@ public record HealthPatch(@EmptyIfMissing String path, @EmptyIfMissing String bo
    * @param volumeName the name of the volume in the pod's {@code spec.volumes}
    * @param health the result of {@code HealthReconciler.reconcile} for the same version
    * @throws IllegalArgumentException if the JSON is not a pod with a {@code resourceVersion}, or if
-   *     the version is v1.37 and a condition is unknown
+   *     the status is {@linkplain HealthPatch rejected}
    */
   public static HealthPatch ofPod(
       String podJson, String volumeName, VolumeHealthStatus health, KubernetesVersion version) {
@@ -123,7 +136,9 @@ public record HealthPatch(@EmptyIfMissing String path, @EmptyIfMissing String bo
     requireNonNull(health, "health");
     requireNonNull(version, "version");
     JsonPart pod = parseObject("Pod", podJson);
-    checkStorable(health, version);
+    VolumeHealthStatus stored = Pod.fromTree(pod.node()).volumeHealthOf(volumeName);
+    checkVersionStores(health, stored, version);
+    checkKeepsFaults(health, stored);
     JsonPart metadata = pod.object("metadata");
     String listField = version == KubernetesVersion.V1_37 ? "volumeHealth" : "volumeStatuses";
     ObjectNode newHealth =
@@ -141,7 +156,7 @@ public record HealthPatch(@EmptyIfMissing String path, @EmptyIfMissing String bo
    * @param csiNodeJson the CSINode as the API server returned it
    * @param health the result of {@code HealthReconciler.reconcile} for the same version
    * @throws IllegalArgumentException if the JSON is not a CSINode with a {@code resourceVersion},
-   *     or if the version is v1.37 and a condition is unknown
+   *     or if the status is {@linkplain HealthPatch rejected}
    */
   public static HealthPatch ofCsiNode(
       String csiNodeJson, String driver, StorageHealthStatus health, KubernetesVersion version) {
@@ -150,7 +165,9 @@ public record HealthPatch(@EmptyIfMissing String path, @EmptyIfMissing String bo
     requireNonNull(health, "health");
     requireNonNull(version, "version");
     JsonPart node = parseObject("CSINode", csiNodeJson);
-    checkStorable(health, version);
+    StorageHealthStatus stored = CsiNode.fromTree(node.node()).storageHealthOf(driver);
+    checkVersionStores(health, stored, version);
+    checkKeepsFaults(health, stored);
     ObjectNode newHealth = isStoredAsAbsent(health, version) ? null : health.toTree(driver);
     return new HealthPatch(
         "/apis/storage.k8s.io/v1/csinodes/" + node.object("metadata").text("name") + "/status",
@@ -162,14 +179,33 @@ public record HealthPatch(@EmptyIfMissing String path, @EmptyIfMissing String bo
     return "/api/v1/namespaces/" + namespace + "/" + resource + "/" + name + "/status";
   }
 
-  private static void checkStorable(Health<?> health, KubernetesVersion version) {
-    if (version == KubernetesVersion.V1_37) {
-      for (HealthCondition<?> condition : health.conditions()) {
-        checkArgument(
-            condition.isKnown(),
-            "Kubernetes v1.37 rejects the unknown condition %s; keep the stored health instead",
-            condition);
-      }
+  private static void checkVersionStores(
+      Health<?> health, Health<?> stored, KubernetesVersion version) {
+    // After an unknown report, the reconciler returns the stored conditions, whatever they are.
+    if (version != KubernetesVersion.V1_37 || health.conditions().equals(stored.conditions())) {
+      return;
+    }
+    for (HealthCondition<?> condition : health.conditions()) {
+      checkArgument(
+          condition.isKnown(),
+          "Kubernetes v1.37 rejects the unknown condition %s; %s",
+          condition,
+          USE_THE_RECONCILER);
+    }
+  }
+
+  private static <C extends HealthCondition<C>> void checkKeepsFaults(
+      Health<C> health, Health<C> stored) {
+    if (!ReportedConditions.areIncomplete(health.conditions())) {
+      return;
+    }
+    for (C fault : stored.faults()) {
+      checkArgument(
+          SortedConditions.find(health.conditions(), fault).isPresent(),
+          "%s would drop the stored fault %s, but unknown health does not show that a fault has ended; %s",
+          health.conditions(),
+          fault,
+          USE_THE_RECONCILER);
     }
   }
 

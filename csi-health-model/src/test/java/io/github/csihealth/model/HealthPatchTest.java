@@ -98,7 +98,7 @@ class HealthPatchTest {
                 STORAGE_DEGRADED, "Odd", "", AccessMode.UNKNOWN, null, null));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> HealthPatch.ofClaim(CLAIM, health, V1_37))
-        .withMessageContainingAll("v1.37", "Unknown/Odd");
+        .withMessageContainingAll("v1.37", "Unknown/Odd", "HealthReconciler");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> HealthPatch.ofPod(pod(/* status= */ ""), "data", health, V1_37))
         .withMessageContainingAll("v1.37", "Unknown/Odd");
@@ -107,6 +107,34 @@ class HealthPatchTest {
         .withMessageContainingAll("v1.37", "StorageDegraded/Odd");
     assertThat(Claim.parse(HealthPatch.ofClaim(CLAIM, health, V1_38).body()).health())
         .isEqualTo(health);
+  }
+
+  @Test
+  void unknownHealthMayNotDropAStoredFault() {
+    var failed = new VolumeHealthCondition(UNKNOWN, "TimedOut", "");
+    var frozen = new VolumeHealthCondition(UNKNOWN, "Odd", "", /* statusText= */ "Frozen");
+    var other = new VolumeHealthCondition(DEGRADED, "Other", "");
+    Claim claim = Claim.parse(json("{'status': {'healthStatus': %s}}").formatted(SLOW.toJson()));
+    String pod = pod("'volumeStatuses': [%s]".formatted(SLOW.toJson("data", V1_38)));
+    String node = csiNode("'storageHealth': [%s]".formatted(BUSY.toJson("disk")));
+    var storage = new StorageHealthStatus(StorageHealthReport.UNKNOWN.conditions());
+
+    for (var conditions : List.of(List.of(failed), List.of(frozen), List.of(failed, other))) {
+      var health = new VolumeHealthStatus(conditions, TIME);
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> HealthPatch.ofClaim(claim, health, V1_38))
+          .withMessageContainingAll("would drop the stored fault Degraded/", "HealthReconciler");
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> HealthPatch.ofPod(pod, "data", health, V1_38));
+      assertThat(HealthPatch.ofPod(pod, "logs", health, V1_38).body()).contains("logs");
+    }
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> HealthPatch.ofCsiNode(node, "disk", storage, V1_38));
+    for (var health :
+        List.of(SLOW.with(failed), new VolumeHealthStatus(List.of(other, frozen), TIME))) {
+      assertThat(Claim.parse(HealthPatch.ofClaim(claim, health, V1_38).body()).health())
+          .isEqualTo(health);
+    }
   }
 
   @Test
@@ -230,7 +258,7 @@ class HealthPatchTest {
       @ForAll("volumeStatuses") VolumeHealthStatus before,
       @ForAll("volumeStatuses") VolumeHealthStatus health,
       @ForAll KubernetesVersion version) {
-    Assume.that(isAccepted(health, version));
+    Assume.that(isAccepted(health, version) && !dropsAFaultUnchecked(before, health));
     String list = version == V1_37 ? "volumeHealth" : "volumeStatuses";
     String pod =
         pod(
@@ -249,7 +277,7 @@ class HealthPatchTest {
       @ForAll("storageStatuses") StorageHealthStatus before,
       @ForAll("storageStatuses") StorageHealthStatus health,
       @ForAll KubernetesVersion version) {
-    Assume.that(isAccepted(health, version));
+    Assume.that(isAccepted(health, version) && !dropsAFaultUnchecked(before, health));
     String node =
         csiNode("'storageHealth': [%s, %s]".formatted(before.toJson("disk"), BUSY.toJson("nfs")));
 
@@ -275,6 +303,12 @@ class HealthPatchTest {
   private static boolean isAccepted(Health<?> health, KubernetesVersion version) {
     return version != V1_37
         || health.conditions().stream().allMatch(condition -> condition.isKnown());
+  }
+
+  private static <C extends HealthCondition<C>> boolean dropsAFaultUnchecked(
+      Health<C> before, Health<C> health) {
+    return ReportedConditions.areIncomplete(health.conditions())
+        && before.diff(health).removed().stream().anyMatch(HealthCondition::isKnown);
   }
 
   /** Whether a patch removes the stored health. Kubernetes v1.37 cannot store "healthy". */

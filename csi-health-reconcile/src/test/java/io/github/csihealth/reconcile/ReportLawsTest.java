@@ -4,10 +4,14 @@ import static io.github.csihealth.model.KubernetesVersion.V1_38;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.AccessMode;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.HealthCondition;
+import io.github.csihealth.model.HealthPatch;
 import io.github.csihealth.model.HealthReport;
 import io.github.csihealth.model.HealthReport.Outcome;
 import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatus;
@@ -27,7 +31,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** The laws of a report's {@code conditions()}, however the report was made. */
+/** The laws of a report's {@code conditions()} and of its patch, however the report was made. */
 class ReportLawsTest {
   private static final Instant BEFORE = Instant.parse("2026-03-01T10:00:00Z");
   private static final Instant NOW = BEFORE.plusSeconds(60);
@@ -73,6 +77,39 @@ class ReportLawsTest {
 
     assertThat(report.conditions().isEmpty()).isEqualTo(next.isReportedHealthy());
     assertListsAgree(report);
+  }
+
+  @Property
+  void aPatchAcceptsEachVolumeResultOfReconcile(
+      @ForAll("volumeReports") VolumeHealthReport report,
+      @ForAll("volumeStatuses") VolumeHealthStatus stored,
+      @ForAll KubernetesVersion version) {
+    var claim = new Claim("shop", "data", "u1", "7", "pv", /* isBound= */ true, stored, List.of());
+    String pod = object("volumeStatuses", stored.toJson("data", V1_38));
+    var ofClaim = HealthReconciler.reconcile(claim.health(), report, NOW, version);
+    var ofPod =
+        HealthReconciler.reconcile(Pod.parse(pod).volumeHealthOf("data"), report, NOW, version);
+
+    assertThat(HealthPatch.ofClaim(claim, ofClaim, version).body()).contains("healthStatus");
+    assertThat(HealthPatch.ofPod(pod, "data", ofPod, version).body()).contains("status");
+  }
+
+  @Property
+  void aPatchAcceptsEachStorageResultOfReconcile(
+      @ForAll("storageReports") StorageHealthReport report,
+      @ForAll("storageStatuses") StorageHealthStatus stored,
+      @ForAll KubernetesVersion version) {
+    String node = object("storageHealth", stored.toJson("disk"));
+    var next =
+        HealthReconciler.reconcile(
+            CsiNode.parse(node).storageHealthOf("disk"), report, NOW, version);
+
+    assertThat(HealthPatch.ofCsiNode(node, "disk", next, version).body()).contains("storageHealth");
+  }
+
+  private static String object(String list, String entry) {
+    return "{\"metadata\": {\"resourceVersion\": \"7\"}, \"status\": {\"%s\": [%s]}}"
+        .formatted(list, entry);
   }
 
   private static <C extends HealthCondition<C>> void assertListsAgree(HealthReport<C> report) {

@@ -376,6 +376,24 @@ class NodeHealthControllerTest {
   }
 
   @Test
+  void unknownReplacesAFaultThatItsOwnCheckHasCleared() {
+    fixture.options.status(V1_38);
+    fixture.restart();
+    fixture.report("web", "logs", Map.of("mount", LOST));
+    reportAndRun(Map.of("mount", SLOW, "driver", HEALTHY));
+    reportStorageAndRun(PATH_LOST);
+
+    fixture.controller().reportStorage("disk", StorageHealthReport.HEALTHY, fixture.now());
+    reportStorageAndRun(StorageHealthReport.UNKNOWN);
+    reportAndRun(Map.of("mount", HEALTHY, "driver", VolumeHealthReport.UNKNOWN));
+
+    assertThat(fixture.storedBackend().state()).isEqualTo(HealthState.UNKNOWN);
+    assertThat(fixture.stored("web", "data", HealthPlace.STATUS).state())
+        .isEqualTo(HealthState.UNKNOWN);
+    assertThat(fixture.stored("web", "logs", HealthPlace.STATUS).faults()).isEqualTo(LOST.faults());
+  }
+
+  @Test
   void anAnnotationThatIsNotMaintainedIsLogged() {
     fixture.restartStoringIn(HealthPlace.ANNOTATION);
     reportAndRun(SLOW);

@@ -1,11 +1,14 @@
 package io.github.csihealth.reconcile.internal.node;
 
+import io.github.csihealth.model.Health;
 import io.github.csihealth.model.HealthPatch;
+import io.github.csihealth.model.HealthState;
 import io.github.csihealth.reconcile.HealthChange;
 import io.github.csihealth.reconcile.internal.queue.Priority;
 import io.github.csihealth.reconcile.internal.write.Write;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -38,6 +41,27 @@ record NodePatch(
         .filter(patch -> patch.change != HealthChange.NONE)
         .sorted(Comparator.comparing(NodePatch::priority))
         .toList();
+  }
+
+  /**
+   * Builds the patch for a part of an object, whatever health the object stores there.
+   *
+   * <p>{@link HealthPatch} rejects unknown health in place of a stored fault. But the controller
+   * gets there rightly if one check clears the fault while another fails, or if a check fails
+   * before the recovery is written.
+   *
+   * @param absent the status that clears the health
+   * @param patchOf builds a patch from the JSON of an object, and the health to store
+   */
+  static <H extends Health<?>> HealthPatch overwriting(
+      String object, H health, H absent, BiFunction<String, H, HealthPatch> patchOf) {
+    if (health.state() != HealthState.UNKNOWN) {
+      return patchOf.apply(object, health);
+    }
+    // The body of this patch stands in for the object without that health. It has the object's
+    // resourceVersion and other entries, but not the name for the path.
+    HealthPatch clearing = patchOf.apply(object, absent);
+    return new HealthPatch(clearing.path(), patchOf.apply(clearing.body(), health).body());
   }
 
   @Override

@@ -80,7 +80,12 @@ public final class TrackedStorage extends NodeObject<TrackedStorage.Copy> {
         wanted.conditions(),
         change(stored(driver), wanted),
         Priority.DATA_LOSS,
-        () -> HealthPatch.ofCsiNode(newest().json(), driver, wanted, context.version()),
+        () ->
+            NodePatch.overwriting(
+                newest().json(),
+                wanted,
+                StorageHealthStatus.ABSENT,
+                (node, next) -> HealthPatch.ofCsiNode(node, driver, next, context.version())),
         /* readsFirst= */ hasConflict());
   }
 
