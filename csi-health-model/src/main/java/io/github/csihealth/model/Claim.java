@@ -2,12 +2,12 @@ package io.github.csihealth.model;
 
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
-import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  *   System.out.println(claim.name() + ": " + claim.health().conditions());
  * }
  * }</pre>
+ *
+ * <p>A Jackson 2 or 3 mapper reads the Kubernetes object as {@link #parse} does, so you can also
+ * convert a typed object of your client. The mapper writes this record in another form, without
+ * {@code metadata}, and reads that form too. It throws for any other JSON.
  *
  * <p>Parsing throws only for text that is not JSON. Health that cannot be read is {@linkplain
  * HealthState#UNKNOWN unknown}, never healthy, and {@link #problems} names the field.
@@ -46,19 +50,19 @@ import org.jspecify.annotations.Nullable;
  *     empty if no pod does
  */
 public record Claim(
-    @EmptyIfMissing String namespace,
-    @EmptyIfMissing String name,
-    @EmptyIfMissing String uid,
-    @EmptyIfMissing String resourceVersion,
-    @EmptyIfMissing String volumeName,
-    @EmptyIfMissing boolean isBound,
+    String namespace,
+    String name,
+    String uid,
+    String resourceVersion,
+    String volumeName,
+    boolean isBound,
     VolumeHealthStatus health,
-    @EmptyIfMissing List<String> problems,
-    @EmptyIfMissing Map<HealthPlace, VolumeHealthStatus> healthByPlace,
-    @EmptyIfMissing Map<String, VolumeHealthStatus> nodeHealth,
-    @EmptyIfMissing Map<String, String> annotations,
+    List<String> problems,
+    Map<HealthPlace, VolumeHealthStatus> healthByPlace,
+    Map<String, VolumeHealthStatus> nodeHealth,
+    Map<String, String> annotations,
     @Nullable Instant healthNotBefore,
-    @EmptyIfMissing String ownerPodUid) {
+    String ownerPodUid) {
 
   private static final ObjectsOfKind OBJECTS = new ObjectsOfKind("PersistentVolumeClaim");
 
@@ -159,6 +163,11 @@ public record Claim(
   public static List<Claim> parseList(String json) {
     requireNonNull(json, "json");
     return OBJECTS.all(JsonText.read(json)).stream().map(Claim::read).toList();
+  }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  static Claim fromJackson(Map<String, Object> json) {
+    return MappedObjects.claim(json);
   }
 
   private static Claim read(JsonPart claim) {

@@ -4,12 +4,12 @@ import static io.github.csihealth.model.UnreadableNames.UNREADABLE_NAME;
 import static io.github.csihealth.model.UnreadableNames.markUnknownIfHealthy;
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
-import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,6 +27,10 @@ import java.util.Set;
  * }
  * }</pre>
  *
+ * <p>A Jackson 2 or 3 mapper reads the Kubernetes object as {@link #parse} does, so you can also
+ * convert a typed object of your client. The mapper writes this record in another form, without
+ * {@code metadata}, and reads that form too. It throws for any other JSON.
+ *
  * <p>A driver name that is missing or malformed in the JSON is <i>unreadable</i>. It appears as the
  * empty string, both in {@link #drivers} and as a key of {@link #storageHealth}.
  *
@@ -38,10 +42,10 @@ import java.util.Set;
  * @param problems the fields that could not be parsed, each with its JSON path
  */
 public record CsiNode(
-    @EmptyIfMissing @RejectsMetadata String name,
-    @EmptyIfMissing Set<String> drivers,
-    @EmptyIfMissing Map<String, StorageHealthStatus> storageHealth,
-    @EmptyIfMissing List<String> problems) {
+    String name,
+    Set<String> drivers,
+    Map<String, StorageHealthStatus> storageHealth,
+    List<String> problems) {
 
   private static final ObjectsOfKind OBJECTS = new ObjectsOfKind("CSINode");
 
@@ -116,6 +120,11 @@ public record CsiNode(
   private static StorageHealthStatus unknown(String reason, String message) {
     return StorageHealthStatus.ABSENT.with(
         new StorageHealthCondition(StorageHealthStatusType.UNKNOWN, reason, message));
+  }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  static CsiNode fromJackson(Map<String, Object> json) {
+    return MappedObjects.csiNode(json);
   }
 
   private static CsiNode read(JsonPart node) {

@@ -26,7 +26,37 @@ final class MappedJson {
   /** A timestamp from this value on is in milliseconds. In seconds, it would be the year 5138. */
   private static final long MIN_TIMESTAMP_IN_MILLIS = 100_000_000_000L;
 
+  /** Far below any field that the parsers read, and no risk for the stack. */
+  private static final int MAX_OBJECT_DEPTH = 100;
+
   private MappedJson() {}
+
+  /** Converts a Kubernetes object as it is, without translating anything. */
+  static JsonNode kubernetesObject(Map<String, Object> json) {
+    return toExactNode(json, /* depth= */ 0);
+  }
+
+  private static JsonNode toExactNode(@Nullable Object value, int depth) {
+    if (value == null || depth > MAX_OBJECT_DEPTH) {
+      return NODES.nullNode();
+    }
+    return switch (value) {
+      case Map<?, ?> fields -> {
+        ObjectNode object = NODES.objectNode();
+        fields.forEach((name, field) -> object.set(name.toString(), toExactNode(field, depth + 1)));
+        yield object;
+      }
+      case List<?> items ->
+          NODES
+              .arrayNode()
+              .addAll(items.stream().map(item -> toExactNode(item, depth + 1)).toList());
+      case Boolean flag -> NODES.booleanNode(flag);
+      case Integer number -> NODES.numberNode(number);
+      case Long number -> NODES.numberNode(number);
+      case Number number -> NODES.numberNode(number.doubleValue());
+      default -> NODES.textNode(value.toString());
+    };
+  }
 
   /** Converts JSON whose conditions are those of a volume. */
   static JsonPart volume(Map<String, Object> json) {
@@ -86,16 +116,15 @@ final class MappedJson {
           case "accessMode" -> toApiName(AccessMode.class, text, AccessMode::value);
           case "volumeMode" -> toApiName(VolumeMode.class, text, VolumeMode::value);
           case "lastTransitionTime" ->
-              value instanceof Number time ? toRfc3339(time.longValue()) : text;
+              value instanceof Number time ? toInstant(time.longValue()).toString() : text;
           default -> text;
         });
   }
 
-  /** Formats a timestamp, which is in seconds or in milliseconds since the epoch. */
-  private static String toRfc3339(long timestamp) {
+  /** Converts a timestamp, which is in seconds or in milliseconds since the epoch. */
+  static Instant toInstant(long timestamp) {
     boolean isSeconds = timestamp >= 0 && timestamp < MIN_TIMESTAMP_IN_MILLIS;
-    Instant time = isSeconds ? Instant.ofEpochSecond(timestamp) : Instant.ofEpochMilli(timestamp);
-    return time.toString();
+    return isSeconds ? Instant.ofEpochSecond(timestamp) : Instant.ofEpochMilli(timestamp);
   }
 
   /** Translates a constant's Java name to its Kubernetes name. Any other name stays unchanged. */

@@ -3,11 +3,11 @@ package io.github.csihealth.model;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
-import io.github.csihealth.model.internal.json.EmptyIfMissing;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  *   System.out.println(volume.volumeHandle() + ": " + claim.health().state());
  * }
  * }</pre>
+ *
+ * <p>A Jackson 2 or 3 mapper reads the Kubernetes object as {@link #parse} does, so you can also
+ * convert a typed object of your client. The mapper writes this record in another form, without
+ * {@code metadata}, and reads that form too. It throws for any other JSON.
  *
  * @param driver the name of the CSI driver; empty if the PV has no {@code spec.csi}. For in-tree
  *     PVs, see {@link #fromMigratedTree}
@@ -61,14 +65,14 @@ public record PersistentVolume(
 
   /** Creates a PV. A null mode becomes {@code FILESYSTEM}, as in Kubernetes. */
   public PersistentVolume(
-      @EmptyIfMissing @RejectsMetadata String name,
-      @EmptyIfMissing String driver,
-      @EmptyIfMissing String volumeHandle,
-      @EmptyIfMissing String claimUid,
-      @EmptyIfMissing boolean isBound,
-      @EmptyIfMissing Set<AccessMode> accessModes,
+      String name,
+      String driver,
+      String volumeHandle,
+      String claimUid,
+      boolean isBound,
+      Set<AccessMode> accessModes,
       @Nullable VolumeMode volumeMode,
-      @EmptyIfMissing List<String> problems) {
+      List<String> problems) {
     this.name = requireNonNull(name, "name");
     this.driver = requireNonNull(driver, "driver");
     this.volumeHandle = requireNonNull(volumeHandle, "volumeHandle");
@@ -164,6 +168,11 @@ public record PersistentVolume(
   public static List<PersistentVolume> parseList(String json) {
     requireNonNull(json, "json");
     return OBJECTS.all(JsonText.read(json)).stream().map(PersistentVolume::read).toList();
+  }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  static PersistentVolume fromJackson(Map<String, Object> json) {
+    return MappedObjects.persistentVolume(json);
   }
 
   private static PersistentVolume read(JsonPart volume) {

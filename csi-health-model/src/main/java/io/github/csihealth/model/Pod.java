@@ -4,6 +4,7 @@ import static io.github.csihealth.model.UnreadableNames.UNREADABLE_NAME;
 import static io.github.csihealth.model.UnreadableNames.markUnknownIfHealthy;
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
@@ -24,6 +25,10 @@ import java.util.Map;
  * }
  * }</pre>
  *
+ * <p>A Jackson 2 or 3 mapper reads the Kubernetes object as {@link #parse} does, so you can also
+ * convert a typed object of your client. The mapper writes this record in another form, without
+ * {@code metadata}, and reads that form too. It throws for any other JSON.
+ *
  * @param volumeHealth the health in the pod's status, by the volume's name in the pod. A healthy
  *     volume may have no entry, so look one up with {@link #volumeHealthOf}
  * @param problems the fields that could not be parsed, each with its JSON path
@@ -36,16 +41,16 @@ import java.util.Map;
  *     sandbox, as after a reboot. See also {@link #hasMountedVolumes(JsonNode)}
  */
 public record Pod(
-    @EmptyIfMissing String namespace,
-    @EmptyIfMissing @RejectsMetadata String name,
-    @EmptyIfMissing String uid,
-    @EmptyIfMissing Map<String, VolumeHealthStatus> volumeHealth,
-    @EmptyIfMissing List<String> problems,
-    @EmptyIfMissing String nodeName,
-    @EmptyIfMissing List<Volume> volumes,
-    @EmptyIfMissing Map<String, VolumeHealthStatus> annotatedHealth,
-    @EmptyIfMissing Map<String, String> labels,
-    @EmptyIfMissing boolean isRunning) {
+    String namespace,
+    String name,
+    String uid,
+    Map<String, VolumeHealthStatus> volumeHealth,
+    List<String> problems,
+    String nodeName,
+    List<Volume> volumes,
+    Map<String, VolumeHealthStatus> annotatedHealth,
+    Map<String, String> labels,
+    boolean isRunning) {
 
   /**
    * A volume in a pod's {@code spec.volumes}.
@@ -164,6 +169,11 @@ public record Pod(
   private static VolumeHealthStatus unknown(String reason, String message) {
     return VolumeHealthStatus.ABSENT.with(
         new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, reason, message));
+  }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  static Pod fromJackson(Map<String, Object> json) {
+    return MappedObjects.pod(json);
   }
 
   private static Pod read(JsonPart pod) {

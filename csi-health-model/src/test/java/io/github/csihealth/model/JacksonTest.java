@@ -379,15 +379,7 @@ class JacksonTest {
 
   /** Jackson 3 ignores unknown fields, so it could return an empty value, without any fault. */
   @ParameterizedTest
-  @ValueSource(
-      classes = {
-        Claim.class,
-        Pod.class,
-        PersistentVolume.class,
-        CsiNode.class,
-        HealthSchedulingPolicy.class,
-        WorkloadHealth.class
-      })
+  @ValueSource(classes = {HealthSchedulingPolicy.class, WorkloadHealth.class})
   void aKubernetesObjectIsNotReadAsAnEmptyValue(Class<?> type) {
     String object = json("{'metadata':{'name':'a'},'spec':{},'status':{}}");
 
