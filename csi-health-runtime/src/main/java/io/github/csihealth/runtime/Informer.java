@@ -127,7 +127,7 @@ public final class Informer implements AutoCloseable {
    * <tr><th>Option</th><th>Default</th></tr>
    * <tr><td>{@link #labelSelector labelSelector}</td><td>Objects with any labels</td></tr>
    * <tr><td>{@link #fieldSelector fieldSelector}</td><td>Objects with any field values</td></tr>
-   * <tr><td>{@link #onChange onChange}</td><td>No callback</td></tr>
+   * <tr><td>{@link #onChange onChange} or {@link #onChangeJson onChangeJson}</td><td>No callback</td></tr>
    * <tr><td>{@link #onDelete onDelete}</td><td>No callback</td></tr>
    * </table>
    */
@@ -163,10 +163,28 @@ public final class Informer implements AutoCloseable {
       return this;
     }
 
-    /** Sets the callback that receives each added or changed object. */
+    /**
+     * Sets the callback that receives each added or changed object as a Jackson 2 tree, for methods
+     * such as {@code Claim.fromTree}. It replaces any callback of {@link #onChangeJson}.
+     */
     public Builder onChange(Consumer<JsonNode> callback) {
       settings.onChange(callback);
       return this;
+    }
+
+    /**
+     * Sets the callback that receives each added or changed object as JSON text, which any mapper
+     * or Kubernetes client can read. It replaces any callback of {@link #onChange}.
+     *
+     * <pre>{@code
+     * Informer.builder(api, "/api/v1/persistentvolumeclaims")
+     *     .onChangeJson(json -> System.out.println(Claim.parse(json).health().state()));
+     * }</pre>
+     *
+     * <p>Use this for a client on Jackson 3, such as fabric8 8, which cannot read a Jackson 2 tree.
+     */
+    public Builder onChangeJson(Consumer<String> callback) {
+      return onChange(object -> callback.accept(object.toString()));
     }
 
     /**

@@ -69,6 +69,20 @@ class InformerTest {
     }
   }
 
+  @Test
+  void objectsCanArriveAsText() throws Exception {
+    server.boundClaim("shop", "data", "disk.example.com", "vol-1");
+    server.setHealth(
+        "shop", "data", Instant.EPOCH, new VolumeHealthCondition(DEGRADED, "Slow", ""));
+    var texts = new CopyOnWriteArrayList<String>();
+
+    try (var claims = fixture.builder(ApiPaths.CLAIMS).onChangeJson(texts::add).build()) {
+      claims.start();
+    }
+
+    assertThat(texts).map(Claim::parse).containsExactly(server.claim("shop", "data"));
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void deletedAndRecreatedObjectsAreReported(boolean byRelist) throws Exception {
