@@ -71,7 +71,7 @@ import org.jspecify.annotations.Nullable;
  * <p>"Healthy" occurs in three senses:
  *
  * <ul>
- *   <li>{@code isHealthy()} means that a status or a report has no conditions, and is not unknown.
+ *   <li>{@code isHealthy()} means that a status or a report has no conditions.
  *   <li>{@link #isReportedHealthy} means that a status also says {@code Healthy} explicitly, which
  *       only Kubernetes v1.38 can store.
  *   <li>{@code functionStoresHealthy} means that the function under test writes that explicit
