@@ -149,9 +149,9 @@ enum ReconcilerBug {
           withMessages(message -> message.replaceAll("\\P{ASCII}", "?"), correct);
       case MOVES_THE_TIME_FOR_A_MESSAGE ->
           change == HealthChange.MESSAGES ? correct.since(now) : correct;
-      case STORES_A_FAILED_CHECK -> isWhollyUnknown ? storeUnknown(stored, report, now) : correct;
+      case STORES_A_FAILED_CHECK -> isWhollyUnknown ? forgetFaults(stored, report, now) : correct;
       case EXPIRES_FAULTS_THAT_CANNOT_BE_CHECKED ->
-          isWhollyUnknown && age.toDays() > 0 ? storeUnknown(stored, report, now) : correct;
+          isWhollyUnknown && age.toDays() > 0 ? forgetFaults(stored, report, now) : correct;
       case TAKES_NO_CONDITIONS_FOR_HEALTHY -> report.faults().isEmpty() ? ABSENT : correct;
       case DROPS_A_STORED_UNKNOWN -> correct.state() == HealthState.UNKNOWN ? ABSENT : correct;
       // An unknown report must replace a stored Healthy with Unknown in v1.38, and must remove it
@@ -174,9 +174,7 @@ enum ReconcilerBug {
                   correct.lastTransitionTime())
               : correct;
       case AN_UNRECOGNIZED_STATUS_REPLACES ->
-          hasOnlyUnrecognizedStatuses && stored.state() == HealthState.UNHEALTHY
-              ? HealthReconciler.reconcile(ABSENT, report, now, version)
-              : correct;
+          hasOnlyUnrecognizedStatuses ? forgetFaults(stored, report, now) : correct;
       case COPIES_THE_CONDITIONS_UNLESS_A_CHECK_FAILED ->
           hasOnlyUnrecognizedStatuses ? storeUnknown(stored, report, now) : correct;
       case STORES_UNRECOGNIZED_STATUSES -> // It stores them as reported, instead of as Unknown.
@@ -187,6 +185,13 @@ enum ReconcilerBug {
       // It keeps a stored time even if that is too far ahead to be clock skew.
       case NEVER_MOVES_THE_TIME_BACK -> age.isNegative() ? correct.since(storedTime) : correct;
     };
+  }
+
+  /** Reconciles as if the stored faults were not there. */
+  private VolumeHealthStatus forgetFaults(
+      VolumeHealthStatus stored, VolumeHealthReport report, Instant now) {
+    VolumeHealthStatus before = stored.faults().isEmpty() ? stored : ABSENT;
+    return HealthReconciler.reconcile(before, report, now, version);
   }
 
   /** Replaces the stored conditions, even faults, with the report's unknown ones as they are. */
