@@ -138,6 +138,16 @@ class HealthPatchTest {
   }
 
   @Test
+  void onlyTheFaultsInTheStatusOfAPvcMustStay() {
+    String vsphere = "{'volumehealth.storage.kubernetes.io/health': 'inaccessible'}";
+    Claim claim = Claim.parse(json("{'metadata': {'annotations': " + vsphere + "}}"));
+    var unknown = new VolumeHealthStatus(VolumeHealthReport.UNKNOWN.conditions(), TIME);
+
+    assertThat(claim.health().faults()).hasSize(1);
+    assertThat(HealthPatch.ofClaim(claim, unknown, V1_38).body()).contains("HealthUnknown");
+  }
+
+  @Test
   void aPodPatchRepeatsTheOtherVolumesInTheShapeOfItsVersion() {
     String other = "{'name': 'logs', 'future': 1}";
     assertThat(body(HealthPatch.ofPod(pod("'volumeHealth': [" + other + "]"), "data", SLOW, V1_37)))

@@ -30,6 +30,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tuple;
 
 /** The laws of a report's {@code conditions()} and of its patch, however the report was made. */
 class ReportLawsTest {
@@ -165,12 +166,18 @@ class ReportLawsTest {
 
   /** Mostly short lists, and some beyond the limit of 16. */
   private static <C> Arbitrary<List<C>> lists(Arbitrary<C> conditions) {
-    return Arbitraries.of(0, 1, 1, 1, 2, 3, 60).flatMap(size -> conditions.list().ofSize(size));
+    return Arbitraries.frequency(Tuple.of(2, 0), Tuple.of(12, 1), Tuple.of(5, 3), Tuple.of(1, 40))
+        .flatMap(size -> conditions.list().ofSize(size));
   }
 
   private static Arbitrary<VolumeHealthCondition> volumeConditions() {
     return Combinators.combine(
-            Arbitraries.of(VolumeHealthStatusType.class), reasons(), messages(), statusTexts())
+            Arbitraries.oneOf(
+                Arbitraries.of(VolumeHealthStatusType.class),
+                Arbitraries.just(VolumeHealthStatusType.UNKNOWN)),
+            reasons(),
+            messages(),
+            statusTexts())
         .as(VolumeHealthCondition::new);
   }
 
