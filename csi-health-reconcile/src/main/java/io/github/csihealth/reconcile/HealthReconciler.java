@@ -244,17 +244,17 @@ public final class HealthReconciler {
       HealthReport<C> report,
       KubernetesVersion version,
       UnaryOperator<C> storable) {
-    return switch (report.outcome()) {
-      case HEALTHY, UNHEALTHY -> report.faults();
-      case PARTLY_UNKNOWN -> report.addedTo(stored.conditions());
-      case UNKNOWN -> {
-        // v1.37 cannot store unknown health, and it clears no adverse condition.
-        if (version == KubernetesVersion.V1_37 || stored.state() == HealthState.UNHEALTHY) {
-          yield stored.conditions();
-        }
-        yield List.copyOf(new TreeSet<>(report.conditions().stream().map(storable).toList()));
-      }
-    };
+    if (!report.isUnknown()) {
+      return report.faults();
+    }
+    if (report.outcome() == HealthReport.Outcome.PARTLY_UNKNOWN) {
+      return report.addedTo(stored.conditions());
+    }
+    // The report is wholly unknown. v1.37 cannot store that, and it clears no adverse condition.
+    if (version == KubernetesVersion.V1_37 || stored.state() == HealthState.UNHEALTHY) {
+      return stored.conditions();
+    }
+    return List.copyOf(new TreeSet<>(report.conditions().stream().map(storable).toList()));
   }
 
   /** Whether to store an explicit {@code Healthy}. For v1.37 it is kept, but never added. */
