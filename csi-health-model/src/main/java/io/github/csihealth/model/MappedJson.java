@@ -26,7 +26,7 @@ final class MappedJson {
   /** A timestamp from this value on is in milliseconds. In seconds, it would be the year 5138. */
   private static final long MIN_TIMESTAMP_IN_MILLIS = 100_000_000_000L;
 
-  /** Far below any field that the parsers read, and no risk for the stack. */
+  /** Deeper values become null, so that the stack cannot overflow. No parser reads them. */
   private static final int MAX_OBJECT_DEPTH = 100;
 
   private MappedJson() {}

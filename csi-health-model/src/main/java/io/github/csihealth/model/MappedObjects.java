@@ -8,8 +8,8 @@ import java.util.function.Function;
 
 /**
  * Reads the views of Kubernetes objects for a user's Jackson mapper. JSON with {@code metadata} is
- * a Kubernetes object, and is parsed. Its {@code kind} cannot tell, because typed clients may omit
- * it. Other JSON must be the record's components, as a mapper has stored them.
+ * a Kubernetes object, and is parsed. The field {@code kind} is not required, because typed clients
+ * may omit it. Other JSON must be the record's components, as a mapper has stored them.
  */
 final class MappedObjects {
 

@@ -46,9 +46,8 @@ record NodePatch(
   /**
    * Builds the patch for a part of an object, whatever health the object stores there.
    *
-   * <p>{@link HealthPatch} rejects unknown health in place of a stored fault. But the controller
-   * gets there rightly if one check clears the fault while another fails, or if a check fails
-   * before the recovery is written.
+   * <p>{@link HealthPatch} rejects unknown health in place of a stored fault. The controller needs
+   * such a patch if the fault has ended, and a check fails before the recovery is written.
    *
    * @param absent the status that clears the health
    * @param patchOf builds a patch from the JSON of an object, and the health to store
