@@ -19,7 +19,7 @@ record Flags(boolean isDryRun, Duration settleTime, HeartbeatPolicy heartbeats) 
   private static final String TRUST_WITHOUT_HEARTBEAT = "--trust-without-heartbeat";
   static final String USAGE =
       "Usage: java -jar remediator.jar [--act | --dry-run] [--settle-time=10m]"
-          + " [--heartbeat-namespace=NS]... [--require-heartbeat | --trust-without-heartbeat=DRIVER...]";
+          + " [--heartbeat-namespace=NS]... [--trust-without-heartbeat=DRIVER]...";
 
   static Flags parseOrExit(String... args) {
     if (List.of(args).contains("--help")) {
@@ -48,7 +48,7 @@ record Flags(boolean isDryRun, Duration settleTime, HeartbeatPolicy heartbeats) 
         namespaces.add(takeValue(word, words));
       } else if (hasName(word, TRUST_WITHOUT_HEARTBEAT)) {
         drivers.add(takeValue(word, words));
-      } else if (!Set.of("--act", "--dry-run", "--require-heartbeat").contains(word)) {
+      } else if (!Set.of("--act", "--dry-run").contains(word)) {
         throw new IllegalArgumentException("unknown argument: " + word);
       }
     }
@@ -58,15 +58,6 @@ record Flags(boolean isDryRun, Duration settleTime, HeartbeatPolicy heartbeats) 
         isDryRun || !heartbeats.trustsNothing(),
         "--act needs --heartbeat-namespace=<namespace of the health monitor>, so that a running monitor confirms each failure."
             + " If the monitor has no heartbeat, as upstream's sidecar, pass --trust-without-heartbeat=<CSI driver> instead");
-    if (all.contains("--require-heartbeat")) {
-      checkArgument(
-          drivers.isEmpty(),
-          "--require-heartbeat contradicts --trust-without-heartbeat; remove one of them");
-      checkArgument(
-          !namespaces.isEmpty(),
-          "--require-heartbeat needs --heartbeat-namespace=<namespace of the health monitor>,"
-              + " because tenants can create Leases in their own namespaces");
-    }
     return new Flags(isDryRun, settleTime, heartbeats);
   }
 

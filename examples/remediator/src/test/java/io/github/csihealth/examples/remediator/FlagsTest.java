@@ -27,8 +27,7 @@ class FlagsTest {
 
   @Test
   void severalNamespacesCanBeTrusted() {
-    var flags =
-        Flags.parse("--heartbeat-namespace=a", "--require-heartbeat", "--heartbeat-namespace", "b");
+    var flags = Flags.parse("--heartbeat-namespace=a", "--heartbeat-namespace", "b");
     assertThat(flags.heartbeats()).isEqualTo(new HeartbeatPolicy(Set.of("a", "b"), Set.of()));
   }
 
@@ -39,35 +38,17 @@ class FlagsTest {
     assertThat(flags.heartbeats()).isEqualTo(new HeartbeatPolicy(Set.of(), Set.of("a.io", "b.io")));
   }
 
-  @Test
-  void requireHeartbeatNeedsANamespaceInADryRunToo() {
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> Flags.parse("--require-heartbeat"))
-        .withMessageContaining("--heartbeat-namespace");
-  }
-
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "--act",
-        "--trust-without-heartbeat",
-        "--trust-without-heartbeat=a,b",
-        "--trust-without-heartbeat=a --heartbeat-namespace=b --require-heartbeat"
-      })
-  void missingInvalidOrContradictoryTrustIsRejected(String flags) {
+  @ValueSource(strings = {"--act", "--trust-without-heartbeat", "--trust-without-heartbeat=a,b"})
+  void missingOrInvalidTrustIsRejected(String flag) {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Flags.parse(flags.split(" ")))
+        .isThrownBy(() -> Flags.parse(flag))
         .withMessageContaining("--trust-without-heartbeat");
   }
 
   @ParameterizedTest
   @ValueSource(
-      strings = {
-        "--require-heartbeat",
-        "--heartbeat-namespace",
-        "--heartbeat-namespace=",
-        "--heartbeat-namespace=a,b"
-      })
+      strings = {"--heartbeat-namespace", "--heartbeat-namespace=", "--heartbeat-namespace=a,b"})
   void heartbeatFlagsNeedANamespace(String flag) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Flags.parse(flag, "--act"))
@@ -90,7 +71,6 @@ class FlagsTest {
             "--dry-run",
             "--settle-time",
             "--heartbeat-namespace",
-            "--require-heartbeat",
             "--trust-without-heartbeat");
   }
 }

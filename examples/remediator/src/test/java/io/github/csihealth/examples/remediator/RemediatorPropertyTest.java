@@ -40,7 +40,7 @@ class RemediatorPropertyTest {
 
   private static StorageAccidents.Controller startRemediator(
       KubernetesClient client, StorageAccidents accidents) throws Exception {
-    Flags flags = Flags.parse("--act", "--heartbeat-namespace=storage", "--require-heartbeat");
+    Flags flags = Flags.parse("--act", "--heartbeat-namespace=storage");
     HealthWatcher health = flags.watcher(client).clock(accidents.clock).start();
     var safe = new Decision(Reason.SAFE, "", Optional.empty());
     // Some histories skip the safety check, to show that the replacer alone destroys no volume.

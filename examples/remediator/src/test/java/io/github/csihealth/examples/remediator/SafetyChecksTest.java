@@ -122,7 +122,6 @@ class SafetyChecksTest {
     "--dry-run, DryRun",
     "--dry-run --heartbeat-namespace=storage, NotReplacingVolume",
     "--act --heartbeat-namespace=storage, NotReplacingVolume",
-    "--act --heartbeat-namespace=storage --require-heartbeat, NotReplacingVolume",
     "--act --trust-without-heartbeat=other.example.com, NotReplacingVolume"
   })
   void aDryRunOrAMissingHeartbeatChangesNoPv(String flags, String event) throws Exception {
