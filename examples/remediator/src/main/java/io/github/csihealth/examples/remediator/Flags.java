@@ -52,7 +52,9 @@ record Flags(boolean isDryRun, Duration settleTime, HeartbeatPolicy heartbeats) 
         throw new IllegalArgumentException("unknown argument: " + word);
       }
     }
-    boolean isDryRun = !all.contains("--act") || all.contains("--dry-run");
+    boolean isDryRun = !all.contains("--act");
+    checkArgument(
+        isDryRun || !all.contains("--dry-run"), "--act contradicts --dry-run; remove one of them");
     var heartbeats = new HeartbeatPolicy(namespaces, drivers);
     checkArgument(
         isDryRun || !heartbeats.trustsNothing(),

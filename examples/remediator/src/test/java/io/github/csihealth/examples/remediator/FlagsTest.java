@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class FlagsTest {
   @Test
-  void itIsADryRunUnlessActIsTheOnlyMode() {
+  void itIsADryRunWithoutAct() {
     var trustingNothing = new HeartbeatPolicy(Set.of(), Set.of());
     assertThat(Flags.parse())
         .isEqualTo(new Flags(/* isDryRun= */ true, Duration.ofMinutes(10), trustingNothing));
@@ -21,8 +21,15 @@ class FlagsTest {
                 /* isDryRun= */ false,
                 Duration.ofMinutes(90),
                 new HeartbeatPolicy(Set.of("a"), Set.of())));
-    assertThat(Flags.parse("--settle-time", "30s", "--act", "--dry-run"))
+    assertThat(Flags.parse("--settle-time", "30s", "--dry-run"))
         .isEqualTo(new Flags(/* isDryRun= */ true, Duration.ofSeconds(30), trustingNothing));
+  }
+
+  @Test
+  void actBesideDryRunIsRejected() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Flags.parse("--dry-run", "--act", "--heartbeat-namespace=storage"))
+        .withMessage("--act contradicts --dry-run; remove one of them");
   }
 
   @Test

@@ -58,7 +58,9 @@ record Flags(boolean isDryRun, Set<String> trustedNamespaces, Set<String> driver
         throw new IllegalArgumentException("unknown argument: " + word);
       }
     }
-    boolean isDryRun = !all.contains("--act") || all.contains("--dry-run");
+    boolean isDryRun = !all.contains("--act");
+    checkArgument(
+        isDryRun || !all.contains("--dry-run"), "--act contradicts --dry-run; remove one of them");
     var flags = new Flags(isDryRun, Set.copyOf(namespaces), Set.copyOf(drivers));
     checkArgument(
         isDryRun || !flags.trustsNothing(),

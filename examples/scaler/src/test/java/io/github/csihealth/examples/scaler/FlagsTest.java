@@ -14,8 +14,14 @@ class FlagsTest {
   void onlyActEndsTheDryRun() {
     assertThat(Flags.parse().isDryRun()).isTrue();
     assertThat(Flags.parse("--dry-run").isDryRun()).isTrue();
-    assertThat(Flags.parse("--act", "--dry-run").isDryRun()).isTrue();
     assertThat(Flags.parse("--act", "--heartbeat-namespace=storage").isDryRun()).isFalse();
+  }
+
+  @Test
+  void actBesideDryRunIsRejected() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Flags.parse("--dry-run", "--act", "--heartbeat-namespace=storage"))
+        .withMessage("--act contradicts --dry-run; remove one of them");
   }
 
   @Test
