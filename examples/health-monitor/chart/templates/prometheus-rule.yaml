@@ -1,8 +1,4 @@
 {{- if .Values.prometheusRule.enabled }}
-{{- /* The schema could reject this too, but not say what to do. */}}
-{{- if not (dig "volumeAlerts" true .Values.prometheusRule) }}
-{{- fail "prometheusRule.volumeAlerts cannot be false, because volume-alerts.yaml has the chart's only alerts. Check that your Alertmanager routes match their names, and then remove the value or set it to true." }}
-{{- end }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:

@@ -239,14 +239,6 @@ class ChartRealTest {
     assertThat(rule.findValuesAsText("alert")).isEqualTo(others);
   }
 
-  @ParameterizedTest
-  @CsvSource({"true, true", "false, true", "false, false"})
-  void theValueVolumeAlertsChangesNoObject(boolean enabled, boolean volumeAlerts) throws Exception {
-    String values = "--set prometheusRule.enabled=" + enabled;
-    assertThat(render(values + ",prometheusRule.volumeAlerts=" + volumeAlerts))
-        .isEqualTo(render(values));
-  }
-
   /** Git on Windows checks the chart out with CRLF line endings. */
   @Test
   void aChartWithCrlfLineEndingsRendersTheSameObjects(@TempDir Path copy) throws Exception {
@@ -272,10 +264,9 @@ class ChartRealTest {
   @Test
   void theNotesSayWhatTheValuesLeaveOff() throws Exception {
     String install = "\"$HELM\" install --dry-run=client agent chart " + IMAGE;
-    assertThat(shell.run(install)).doesNotContain("is off", "No alerts");
-    String values = "--set hostPID=false,eventHistory=false,prometheusRule.volumeAlerts=true";
-    assertThat(shell.run(install + values))
-        .contains("hostPID is off", "eventHistory is off", "No alerts are installed");
+    assertThat(shell.run(install)).doesNotContain("is off");
+    String values = "--set hostPID=false,eventHistory=false";
+    assertThat(shell.run(install + values)).contains("hostPID is off", "eventHistory is off");
   }
 
   @Test
@@ -311,7 +302,7 @@ class ChartRealTest {
     "image.repository=, set image.repository",
     "podMonitor.enable=true, enable",
     "'prometheusRule.enabled=true,prometheusRule.disabledAlerts={CsiVolume}', not an alert in volume-alerts.yaml",
-    "'prometheusRule.enabled=true,prometheusRule.volumeAlerts=false', remove the value or set it to true",
+    "'prometheusRule.enabled=true,prometheusRule.volumeAlerts=false', volumeAlerts",
     "prometheusRule.runbookUrl=https://wiki.example.com/#alerts, runbookUrl",
     "securityContext.runAsUser=1000, runAsUser",
     "resources.limit.cpu=1, limit",
