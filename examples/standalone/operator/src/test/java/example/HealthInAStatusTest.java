@@ -93,7 +93,7 @@ class HealthInAStatusTest {
               volume,
               backend,
               VolumeHealthReport.UNKNOWN,
-              new WorkloadHealth(Map.of("db-0", storage), THEN)
+              new WorkloadHealth(Map.of("db-0", storage), /* unusedClaims= */ Map.of(), THEN)
                   .toCondition("StorageHealthy", /* generation= */ 1, /* previous= */ null));
       report.setStatus(status);
       api.resource(report).updateStatus();

@@ -66,11 +66,6 @@ public record WorkloadHealth(
     unusedClaims = ImmutableSortedMap.copyOf(unusedClaims);
   }
 
-  /** Creates the health of a group without unused PVCs. */
-  public WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observedAt) {
-    this(pods, /* unusedClaims= */ Map.of(), observedAt);
-  }
-
   private Stream<PodStorageHealth> podsAndUnusedClaims() {
     return Stream.concat(pods.values().stream(), unusedClaims.values().stream());
   }

@@ -47,7 +47,8 @@ class WorkloadHealthTest {
       StatusCondition previous, PodStorageHealth... pods) {
     var byName = new HashMap<String, PodStorageHealth>();
     List.of(pods).forEach(pod -> byName.put("db-" + byName.size(), pod));
-    return new WorkloadHealth(byName, NOW).toCondition("StorageHealthy", GENERATION, previous);
+    return new WorkloadHealth(byName, Map.of(), NOW)
+        .toCondition("StorageHealthy", GENERATION, previous);
   }
 
   private static String statusAndReason(PodStorageHealth... pods) {
@@ -140,7 +141,7 @@ class WorkloadHealthTest {
                 new PodStorageHealth(
                     "b", List.of(), /* isReportedHealthy= */ true, THEN.minusSeconds(1)),
             "db-2", HEALTHY);
-    assertThat(new WorkloadHealth(pods, NOW).since()).contains(THEN);
+    assertThat(new WorkloadHealth(pods, Map.of(), NOW).since()).contains(THEN);
   }
 
   @Test
@@ -151,7 +152,7 @@ class WorkloadHealthTest {
             "db-1", podWith(DEGRADED, "Slow", "", THEN.minusSeconds(30)),
             "db-2", podWith(DATA_LOSS, "Lost", "", THEN.plusSeconds(30)),
             "db-3", podWith(DATA_LOSS, "Lost", "", THEN));
-    assertThat(new WorkloadHealth(pods, NOW).since()).contains(THEN);
+    assertThat(new WorkloadHealth(pods, Map.of(), NOW).since()).contains(THEN);
   }
 
   @Test
