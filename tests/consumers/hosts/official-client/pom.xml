@@ -11,16 +11,9 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <client.version>27.0.1</client.version>
-    <jjwt.module>jjwt-api</jjwt.module>
   </properties>
 
   <dependencies>
-    <!-- jjwt-api has no dependencies. jjwt-jackson brings jackson-databind 2.12, beside the jackson-core of the SDK. -->
-    <dependency>
-      <groupId>io.jsonwebtoken</groupId>
-      <artifactId>${jjwt.module}</artifactId>
-      <version>0.12.6</version>
-    </dependency>
     <dependency>
       <groupId>io.kubernetes</groupId>
       <artifactId>client-java</artifactId>

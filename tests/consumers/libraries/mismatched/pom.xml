@@ -64,7 +64,9 @@
               <artifactItems>
                 <artifactItem><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>30.1.1-android</version></artifactItem>
                 <artifactItem><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>3.24.0</version></artifactItem>
-                <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>2.11.4</version></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>2.12.7</version></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>2.12.7</version></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>2.17.3</version></artifactItem>
                 <artifactItem><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId><version>1.68.1</version></artifactItem>
                 <artifactItem><groupId>io.grpc</groupId><artifactId>grpc-core</artifactId><version>1.68.1</version></artifactItem>
                 <artifactItem><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><version>1.83.1</version></artifactItem>

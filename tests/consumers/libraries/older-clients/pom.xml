@@ -18,12 +18,12 @@
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
-      <version>31.1-android</version>
+      <version>33.0.0-android</version>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>2.16.2</version>
+      <version>2.18.0</version>
     </dependency>
     <dependency>
       <groupId>io.github.csihealth</groupId>

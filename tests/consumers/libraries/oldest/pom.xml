@@ -26,7 +26,7 @@
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
-        <version>2.12.0</version>
+        <version>2.18.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -44,7 +44,7 @@
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
-      <version>31.1-android</version>
+      <version>33.0.0-android</version>
     </dependency>
     <dependency>
       <groupId>com.google.protobuf</groupId>

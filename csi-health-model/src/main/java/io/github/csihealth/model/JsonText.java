@@ -4,9 +4,13 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.base.Supplier;
+import com.google.common.base.Suppliers;
+import io.github.csihealth.model.internal.json.JacksonCheck;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ServiceLoader;
@@ -15,8 +19,10 @@ import java.util.regex.Pattern;
 /** Parses JSON or YAML text into a tree, with error messages that say what is wrong and where. */
 final class JsonText {
 
-  private static final ObjectMapper JSON =
-      KubernetesJson.newMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+  /** Created on first use, so that the error for an old Jackson reaches each caller unwrapped. */
+  private static final Supplier<ObjectMapper> JSON =
+      Suppliers.memoize(
+          () -> KubernetesJson.newMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS));
 
   /** Finds a top-level Kubernetes field with an unquoted name, which suggests YAML. */
   private static final Pattern YAML_FIELD =
@@ -33,7 +39,7 @@ final class JsonText {
   static JsonNode read(String text) {
     String content = withoutByteOrderMark(text);
     try {
-      return parse(JSON, content);
+      return parse(JSON.get(), content);
     } catch (IllegalArgumentException e) {
       if (!YAML_FIELD.matcher(content).find()) {
         throw e;
@@ -55,7 +61,7 @@ final class JsonText {
     String content = withoutByteOrderMark(text);
     String start = content.stripLeading();
     boolean isJson = start.isEmpty() || start.startsWith("{") || start.startsWith("[");
-    return parse(isJson ? JSON : newYamlMapper(), content);
+    return parse(isJson ? JSON.get() : newYamlMapper(), content);
   }
 
   /** Removes a leading byte order mark, which Windows programs often write. */
@@ -68,6 +74,7 @@ final class JsonText {
    * applications that read YAML need its library.
    */
   private static ObjectMapper newYamlMapper() {
+    JacksonCheck.requireSupportedVersion();
     for (JsonFactory format :
         ServiceLoader.load(JsonFactory.class, JsonText.class.getClassLoader())) {
       if (format.getFormatName().equals("YAML")) {
@@ -98,9 +105,9 @@ final class JsonText {
       }
       return root;
     } catch (JsonProcessingException e) {
-      JsonLocation place = JacksonVersions.location(parser);
+      JsonLocation place = parser.currentLocation();
       String summary =
-          JacksonVersions.isBeyondLimits(e) ? format + " beyond the limits" : "not " + format;
+          e instanceof StreamConstraintsException ? format + " beyond the limits" : "not " + format;
       throw new IllegalArgumentException(
           "%s: %s at line %s, column %s"
               .formatted(summary, e.getOriginalMessage(), place.getLineNr(), place.getColumnNr()),

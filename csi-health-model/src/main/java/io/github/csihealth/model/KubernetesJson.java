@@ -2,9 +2,11 @@ package io.github.csihealth.model;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import io.github.csihealth.model.internal.json.JacksonCheck;
 
 /**
  * Reads whatever an API server stores. A default {@code ObjectMapper} rejects the long keys and
@@ -24,19 +26,29 @@ public final class KubernetesJson {
 
   /**
    * Returns a new Jackson 2 mapper that accepts 20,000 levels of nesting, and keys, strings and
-   * numbers of 20 million characters. With a jackson-core before 2.15, it has no such limits.
+   * numbers of 20 million characters.
    *
    * <p>Its {@code readTree} returns trees that are safe to copy and print. Objects and arrays are
    * left empty at level 1,000, or 100 levels into a {@code fieldsV1}, and a number of over 1,000
    * characters becomes a string.
    */
   public static ObjectMapper newMapper() {
+    JacksonCheck.requireSupportedVersion();
+    StreamReadConstraints limits =
+        StreamReadConstraints.builder()
+            .maxNestingDepth(MAX_DEPTH)
+            .maxStringLength(MAX_TOKEN_LENGTH)
+            .maxNumberLength(MAX_TOKEN_LENGTH)
+            .maxNameLength(MAX_TOKEN_LENGTH)
+            .build();
     // Disable Jackson's cache of field names. That cache retains long names, and it makes the
     // parser throw on an object in which many names have the same hash.
-    JsonFactoryBuilder factory =
-        new JsonFactoryBuilder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES);
-    JacksonVersions.setLimits(factory, MAX_DEPTH, MAX_TOKEN_LENGTH);
-    return new ObjectMapper(factory.build())
+    JsonFactory factory =
+        new JsonFactoryBuilder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .streamReadConstraints(limits)
+            .build();
+    return new ObjectMapper(factory)
         .registerModule(new SimpleModule().addDeserializer(JsonNode.class, new BoundedTrees()));
   }
 }

@@ -2,6 +2,7 @@ package io.github.csihealth.model;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
+import io.github.csihealth.model.internal.json.JacksonCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -77,6 +78,7 @@ record ObjectsOfKind(String kind) {
   }
 
   private JsonPart object(JsonNode node, String path) {
+    JacksonCheck.requireSupportedVersion();
     var part = new JsonPart(node, () -> path, new JsonProblems());
     if (isThisKind(node)) {
       return part;

@@ -105,8 +105,7 @@ public class HealthWatcher implements AutoCloseable {
    * @param api your Kubernetes client, from {@link Fabric8#api} or {@link OfficialClient#api}
    */
   public static Builder builder(KubernetesApi api) {
-    LibraryCheck.requireGuava();
-    LibraryCheck.requireJackson();
+    LibraryCheck.requireSupportedVersions();
     return new Builder(requireNonNull(api, "api"));
   }
 

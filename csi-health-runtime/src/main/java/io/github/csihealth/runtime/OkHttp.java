@@ -130,10 +130,11 @@ public final class OkHttp {
       Request.Builder request = request(path);
       if (body.isEmpty()) {
         boolean needsBody = List.of("POST", "PUT", "PATCH").contains(method);
-        request.method(method, needsBody ? untypedBody(new byte[0]) : null);
+        request.method(method, needsBody ? RequestBody.create(new byte[0]) : null);
       } else {
+        // For a body without a media type, OkHttp leaves our Content-Type header as it is.
         request
-            .method(method, untypedBody(body.getBytes(UTF_8)))
+            .method(method, RequestBody.create(body.getBytes(UTF_8)))
             .header(HttpHeaders.CONTENT_TYPE, contentType);
       }
       Call call = http.newCall(request.build());
@@ -174,14 +175,6 @@ public final class OkHttp {
       } finally {
         cancelTimer.cancel(/* mayInterruptIfRunning= */ false);
       }
-    }
-
-    /** Returns a body without a media type, for which OkHttp sets no Content-Type header. */
-    // This overload is deprecated, but its replacement is missing in OkHttp 3. fabric8 6.13 brings
-    // that version, and works with the SDK if Jackson is pinned; see docs/compatibility.md.
-    @SuppressWarnings("deprecation")
-    private static RequestBody untypedBody(byte[] content) {
-      return RequestBody.create(null, content);
     }
 
     private Request.Builder request(String path) {

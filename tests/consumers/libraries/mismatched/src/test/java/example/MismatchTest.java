@@ -3,12 +3,14 @@ package example;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.github.csihealth.csi.HealthPoller;
 import io.github.csihealth.csi.driver.HealthService;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.csi.v1.IdentityGrpc;
 import io.github.csihealth.csi.v1.ProbeRequest;
+import io.github.csihealth.model.Claim;
 import io.github.csihealth.operator.HealthWatcher;
 import io.github.csihealth.runtime.HealthMonitor;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -32,11 +34,15 @@ class MismatchTest {
     "service, protobuf-java-3.24.0, protobuf-java-3.24.0.jar, protobuf-java 3.25",
     "node, protobuf-java-3.24.0, protobuf-java-3.24.0.jar, protobuf-java 3.25",
     "poller, protobuf-java-3.24.0, protobuf-java-3.24.0.jar, protobuf-java 3.25",
-    "monitor, guava-30.1.1-android, guava-30.1.1-android.jar, 31.1 or later",
-    "watcher, guava-30.1.1-android, guava-30.1.1-android.jar, 31.1 or later",
-    "server, jackson-databind-2.11.4, jackson-databind 2.11.4, jackson-bom",
-    "monitor, jackson-databind-2.11.4, jackson-databind 2.11.4, jackson-bom",
-    "watcher, jackson-databind-2.11.4, jackson-databind 2.11.4, jackson-bom",
+    "monitor, guava-30.1.1-android, guava-30.1.1-android.jar, 33 or later",
+    "watcher, guava-30.1.1-android, guava-30.1.1-android.jar, 33 or later",
+    "server, jackson-databind-2.17.3, jackson-databind 2.17.3, jackson-bom",
+    "monitor, jackson-databind-2.17.3, jackson-databind 2.17.3, jackson-bom",
+    "watcher, jackson-databind-2.17.3, jackson-databind 2.17.3, jackson-bom",
+    "text, jackson-databind-2.17.3, jackson-databind 2.17.3, jackson-bom 2.18",
+    "text, jackson-core-2.12.7, jackson-core 2.12.7, jackson-bom 2.18",
+    "text, jackson-databind-2.12.7, jackson-databind 2.12.7, jackson-bom 2.18",
+    "tree, jackson-databind-2.12.7, jackson-databind 2.12.7, jackson-bom 2.18",
     "driver, grpc-api-1.68.1, grpc-api-1.68.1.jar, Add io.grpc:grpc-netty-shaded",
     "driver, grpc-core-1.68.1 grpc-netty-shaded-1.83.1, grpc-core-1.68.1.jar, grpc-bom",
     "driver, grpc-api-1.75.0 grpc-core-1.79.0 grpc-netty-1.79.0, grpc-api-1.75.0.jar, grpc-bom",
@@ -79,6 +85,8 @@ class MismatchTest {
                 .probe(ProbeRequest.getDefaultInstance());
           }
         }
+        case "text" -> Claim.parse("{}");
+        case "tree" -> Claim.fromTree(JsonNodeFactory.instance.objectNode());
         case "server" -> InMemoryApiServer.start().close();
         case "service" -> HealthService.on(Runnable::run).volumes(request -> Optional.empty());
         case "node" -> HealthService.on(Runnable::run).nodeVolumes(request -> Optional.empty());

@@ -45,19 +45,6 @@ class LinkageTest {
     assertLinks(type -> !isEmbeddedTransport(type) && !isBlockingV2Stub(type), ANY_TARGET);
   }
 
-  /**
-   * Before Jackson 2.14 the call links, but takes a JSON pointer for the name of a property. {@link
-   * OldJacksonTest} runs the calls in these classes, so add a test there for a new one.
-   */
-  @Test
-  void onlyReviewedClassesCallWithArray() {
-    assertThat(PUBLISHED.stream().flatMap(type -> type.getMethodCallsFromSelf().stream()))
-        .filteredOn(call -> call.getName().equals("withArray"))
-        .extracting(call -> call.getOriginOwner().getSimpleName())
-        .containsOnly(
-            "JsonTrees", "PodHealthAnnotation", "StorageHealthStatus", "VolumeHealthStatus");
-  }
-
   @Test
   void theHealthServiceLinks() {
     assertLinks(type -> isOfHealthService(type) && !isBlockingV2Stub(type), ANY_TARGET);

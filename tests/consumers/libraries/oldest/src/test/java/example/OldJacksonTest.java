@@ -46,8 +46,8 @@ class OldJacksonTest {
 
   @BeforeAll
   static void jacksonIsOld() {
-    assertThat(PackageVersion.VERSION).hasToString("2.12.0");
-    assertThat(new ObjectMapper().version()).hasToString("2.12.0");
+    assertThat(PackageVersion.VERSION).hasToString("2.18.0");
+    assertThat(new ObjectMapper().version()).hasToString("2.18.0");
   }
 
   @Test

@@ -7,7 +7,6 @@ import static io.github.csihealth.testkit.apiserver.FixtureWrites.runTranslating
 import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_NAMESPACE;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.cfg.PackageVersion;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
@@ -15,6 +14,7 @@ import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.internal.json.JacksonCheck;
 import io.github.csihealth.testkit.internal.ObjectIndex;
 import io.github.csihealth.testkit.internal.ServerInternals;
 import io.github.csihealth.testkit.internal.ServerInternals.Deletion;
@@ -126,9 +126,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InMemoryApiServer implements AutoCloseable {
   private static final Logger LOGGER = System.getLogger(InMemoryApiServer.class.getName());
-
-  /** The oldest supported jackson-databind is 2.12. */
-  private static final int MIN_JACKSON_MINOR_VERSION = 12;
 
   private static final String CLAIMS = "persistentvolumeclaims";
   private static final String PODS = "pods";
@@ -292,10 +289,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    * @throws UncheckedIOException if the server cannot listen on loopback
    */
   public static InMemoryApiServer start(InstantSource clock, KubernetesVersion version) {
-    checkState(
-        PackageVersion.VERSION.getMinorVersion() >= MIN_JACKSON_MINOR_VERSION,
-        "jackson-databind %s is too old. Import com.fasterxml.jackson:jackson-bom 2.12 or later",
-        PackageVersion.VERSION);
+    JacksonCheck.requireSupportedVersion();
     try {
       return new InMemoryApiServer(clock, version);
     } catch (IOException e) {

@@ -15,7 +15,7 @@ import java.lang.annotation.Target;
  * record needs this annotation.
  *
  * <p>A type with a {@code @JsonCreator} does not need this, because {@code JsonPart} reads such a
- * field as empty. That also works before Jackson 2.15, which ignores this annotation on records.
+ * field as empty.
  */
 @JacksonAnnotationsInside
 @JsonSetter(nulls = Nulls.AS_EMPTY)
