@@ -1,7 +1,6 @@
 package io.github.csihealth.testkit.apiserver;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static io.github.csihealth.model.internal.json.JsonTrees.properties;
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -62,7 +61,7 @@ final class DroppedConditions {
       return;
     }
     var dropped = new LinkedHashMap<Condition, String>();
-    for (Map.Entry<String, JsonNode> part : properties(given)) {
+    for (Map.Entry<String, JsonNode> part : given.properties()) {
       if (!part.getKey().equals("metadata")) {
         collect(part.getValue(), part.getKey(), /* outerOwner= */ "", dropped);
       }
@@ -100,7 +99,7 @@ final class DroppedConditions {
       List<String> details = DETAILS.stream().map(field -> json.path(field).asText("")).toList();
       found.putIfAbsent(new Condition(owner, statusOf(json), details), path);
     }
-    for (Map.Entry<String, JsonNode> field : properties(json)) {
+    for (Map.Entry<String, JsonNode> field : json.properties()) {
       collect(field.getValue(), path + "." + field.getKey(), owner, found);
     }
   }
@@ -118,7 +117,7 @@ final class DroppedConditions {
     if (json.path("status").isTextual()) {
       return json.path("status").asText();
     }
-    return properties(json).stream()
+    return json.properties().stream()
         .filter(field -> !DETAILS.contains(field.getKey()))
         .map(field -> field.getValue().asText())
         .filter(FAULT_STATUSES::contains)

@@ -1,6 +1,5 @@
 package io.github.csihealth.testkit.apiserver;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.arrayAt;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.PODS;
 
@@ -54,7 +53,7 @@ final class FakeNodes {
 
   /** Gives a PV node affinity for a single node. */
   static void pin(ObjectNode volume, String node) {
-    ObjectNode term = arrayAt(volume, "/spec/nodeAffinity/required/nodeSelectorTerms").addObject();
+    ObjectNode term = volume.withArray("/spec/nodeAffinity/required/nodeSelectorTerms").addObject();
     ObjectNode expression = term.putArray("matchExpressions").addObject();
     expression.put("key", HOSTNAME_LABEL).put("operator", "In").putArray("values").add(node);
   }

@@ -1,8 +1,5 @@
 package io.github.csihealth.testkit.apiserver;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.arrayAt;
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
-import static io.github.csihealth.model.internal.json.JsonTrees.properties;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.PODS;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.STATEFUL_SETS;
@@ -71,7 +68,7 @@ final class FakeStatefulSets {
 
   private static boolean hasLabels(ObjectNode pod, JsonNode labels) {
     return !labels.isEmpty()
-        && properties(labels).stream()
+        && labels.properties().stream()
             .allMatch(
                 label -> pod.at("/metadata/labels").path(label.getKey()).equals(label.getValue()));
   }
@@ -116,12 +113,12 @@ final class FakeStatefulSets {
   private void createReplicaIfMissing(ObjectNode set, String name) {
     String namespace = Json.metadata(set, "namespace");
     ObjectNode pod = fromTemplate(set.at("/spec/template"), "Pod", namespace, name);
-    objectAt(pod, "/metadata/labels").put("statefulset.kubernetes.io/pod-name", name);
-    arrayAt(pod, "/metadata/ownerReferences").add(Owners.referenceTo(set));
+    pod.withObject("/metadata/labels").put("statefulset.kubernetes.io/pod-name", name);
+    pod.withArray("/metadata/ownerReferences").add(Owners.referenceTo(set));
     boolean hasTerminatingClaim = false;
     for (JsonNode template : set.at("/spec/volumeClaimTemplates")) {
       String claim = Json.metadata(template, "name") + "-" + name;
-      arrayAt(pod, "/spec/volumes")
+      pod.withArray("/spec/volumes")
           .addObject()
           .put("name", Json.metadata(template, "name"))
           .putObject("persistentVolumeClaim")
@@ -143,7 +140,7 @@ final class FakeStatefulSets {
       JsonNode template, String kind, String namespace, String name) {
     ObjectNode object = template.isObject() ? template.deepCopy() : Json.object();
     object.put("kind", kind);
-    objectAt(object, "/metadata").put("namespace", namespace).put("name", name);
+    object.withObject("/metadata").put("namespace", namespace).put("name", name);
     return object;
   }
 }

@@ -1,6 +1,5 @@
 package io.github.csihealth.testkit.apiserver;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.VOLUMES;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.volumeNameOf;
@@ -171,7 +170,7 @@ final class FakeVolumes {
     ObjectNode volume =
         new VolumeObjects(Json.metadata(claim, "namespace"), Json.metadata(claim, "name"), uid)
             .volume(name, FakeCluster.DRIVER, /* handle= */ name, "Bound");
-    ObjectNode spec = objectAt(volume, "/spec").put("persistentVolumeReclaimPolicy", "Delete");
+    ObjectNode spec = volume.withObject("/spec").put("persistentVolumeReclaimPolicy", "Delete");
     spec.set("accessModes", claim.path("spec").get("accessModes"));
     spec.set("capacity", claim.at("/spec/resources").get("requests"));
     if (provisionsLocalVolumes) {

@@ -1,8 +1,5 @@
 package io.github.csihealth.testkit.apiserver;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.arrayAt;
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -89,7 +86,7 @@ final class FixtureWrites {
     var objects = new VolumeObjects(namespace, claimName, claimUid);
     create(objects.claim(volumeName, "Bound", VolumeHealthStatus.ABSENT).toString());
     ObjectNode volume = objects.volume(volumeName, driver, volumeHandle, "Bound");
-    objectAt(volume, "/spec").put("persistentVolumeReclaimPolicy", "Delete");
+    volume.withObject("/spec").put("persistentVolumeReclaimPolicy", "Delete");
     create(volume.toString());
     return new BoundClaim(claimUid, volumeName);
   }
@@ -107,11 +104,12 @@ final class FixtureWrites {
     for (Map.Entry<String, String> entry : claimsByVolume) {
       String volumeName = entry.getKey();
       String claimName = entry.getValue();
-      arrayAt(container, "/volumeMounts")
+      container
+          .withArray("/volumeMounts")
           .addObject()
           .put("name", volumeName)
           .put("mountPath", "/" + volumeName);
-      ObjectNode volume = arrayAt(spec, "/volumes").addObject().put("name", volumeName);
+      ObjectNode volume = spec.withArray("/volumes").addObject().put("name", volumeName);
       volume.putObject("persistentVolumeClaim").put("claimName", claimName);
     }
     created.putObject("status").put("phase", "Running");

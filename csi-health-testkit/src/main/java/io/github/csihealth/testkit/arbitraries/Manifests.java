@@ -1,8 +1,5 @@
 package io.github.csihealth.testkit.arbitraries;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.arrayAt;
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
-
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.KubernetesVersion;
@@ -49,9 +46,9 @@ final class Manifests {
     // Build the PVC without health, and then add the health in the given layout.
     var claim = objectsOf(number).claim("pv-" + number, "Bound", VolumeHealthStatus.ABSENT);
     if (layout.hasEmptyEntries() || !health.equals(VolumeHealthStatus.ABSENT)) {
-      objectAt(claim, "/status").set("healthStatus", layout.apply(health.toJson()));
+      claim.withObject("/status").set("healthStatus", layout.apply(health.toJson()));
     }
-    objectAt(claim, "/metadata").put("resourceVersion", "1");
+    claim.withObject("/metadata").put("resourceVersion", "1");
     return claim.toString();
   }
 
@@ -62,18 +59,18 @@ final class Manifests {
       JsonLayout layout,
       PodLayout podLayout) {
     ObjectNode pod = object("v1", "Pod", "web-" + number, new UUID(POD_UID_PREFIX, number));
-    objectAt(pod, "/metadata").put("namespace", namespace(number));
-    objectAt(pod, "/spec").put("nodeName", nodeName(number)).put("serviceAccountName", "default");
+    pod.withObject("/metadata").put("namespace", namespace(number));
+    pod.withObject("/spec").put("nodeName", nodeName(number)).put("serviceAccountName", "default");
     podLayout.addVolumes(pod, volumes.size());
     podLayout.state().applyTo(pod);
-    ObjectNode status = objectAt(pod, "/status");
+    ObjectNode status = pod.withObject("/status");
     String field = HealthSchema.podField(version);
     for (int i : layout.orderOf(volumes.size())) {
       String name = podLayout.names().get(i);
       if (!volumes.get(i).equals(VolumeHealthStatus.ABSENT)) {
-        arrayAt(status, "/" + field).add(layout.apply(volumes.get(i).toJson(name, version)));
+        status.withArray("/" + field).add(layout.apply(volumes.get(i).toJson(name, version)));
       } else if (layout.hasEmptyEntries()) {
-        arrayAt(status, "/" + field).addObject().put("name", name);
+        status.withArray("/" + field).addObject().put("name", name);
       }
     }
     return pod.toString();
@@ -88,7 +85,7 @@ final class Manifests {
             new UUID(CSI_NODE_UID_PREFIX, number));
     ObjectNode status = node.putObject("status");
     for (int i = 0; i < drivers.size(); i++) {
-      arrayAt(node, "/spec/drivers")
+      node.withArray("/spec/drivers")
           .addObject()
           .put("name", driver(number + i))
           .put("nodeID", "i-" + number + "-" + i);
@@ -96,7 +93,7 @@ final class Manifests {
     for (int i : layout.orderOf(drivers.size())) {
       String name = driver(number + i);
       if (layout.hasEmptyEntries() || !drivers.get(i).equals(StorageHealthStatus.ABSENT)) {
-        arrayAt(status, "/storageHealth").add(layout.apply(drivers.get(i).toJson(name)));
+        status.withArray("/storageHealth").add(layout.apply(drivers.get(i).toJson(name)));
       }
     }
     return node.toString();

@@ -1,7 +1,5 @@
 package io.github.csihealth.testkit.arbitraries;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.arrayAt;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.testkit.internal.pods.PodManifests;
 import io.github.csihealth.testkit.internal.pods.PodState;
@@ -74,7 +72,7 @@ record PodLayout(
    */
   void addVolumes(ObjectNode pod, int count) {
     for (int i = 0; i < count; i++) {
-      ObjectNode volume = arrayAt(pod, "/spec/volumes").addObject().put("name", names.get(i));
+      ObjectNode volume = pod.withArray("/spec/volumes").addObject().put("name", names.get(i));
       setSource(volume, i, pod.at("/metadata/name").asText());
       uses.get(i).addTo(pod, volume);
     }
@@ -109,7 +107,7 @@ record PodLayout(
 
   private static ObjectNode prepend(
       ObjectNode pod, String name, String source, Map<String, String> fields) {
-    ObjectNode volume = arrayAt(pod, "/spec/volumes").insertObject(0).put("name", name);
+    ObjectNode volume = pod.withArray("/spec/volumes").insertObject(0).put("name", name);
     fields.forEach(volume.putObject(source)::put);
     return volume;
   }

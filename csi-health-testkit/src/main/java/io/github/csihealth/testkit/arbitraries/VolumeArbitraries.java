@@ -1,7 +1,5 @@
 package io.github.csihealth.testkit.arbitraries;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
-
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.AccessMode;
@@ -44,7 +42,7 @@ final class VolumeArbitraries {
             trees(), Arbitraries.of("csi", "claimRef", "accessModes", "volumeMode"))
         .as((valid, field) -> {
           ObjectNode volume = valid.deepCopy();
-          objectAt(volume, "/spec").put(field, 7);
+          volume.withObject("/spec").put(field, 7);
           return volume.toString();
         });
   }
@@ -86,11 +84,11 @@ final class VolumeArbitraries {
     ObjectNode volume =
         Manifests.objectsOf(number)
             .volume("pv-" + number, driver, handle.replace("%d", Integer.toString(number)), phase);
-    objectAt(volume, "/metadata").put("resourceVersion", "1");
-    ArrayNode modes = objectAt(volume, "/spec").putArray("accessModes");
+    volume.withObject("/metadata").put("resourceVersion", "1");
+    ArrayNode modes = volume.withObject("/spec").putArray("accessModes");
     accessModes.stream().sorted().forEach(each -> modes.add(each.value()));
     if (isCsi) {
-      objectAt(volume, "/spec").put("volumeMode", mode.value());
+      volume.withObject("/spec").put("volumeMode", mode.value());
     }
     return volume;
   }

@@ -1,6 +1,5 @@
 package io.github.csihealth.testkit.cluster;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 import static io.github.csihealth.testkit.internal.VolumeObjects.NODE_LOST_REASON;
 import static io.github.csihealth.testkit.internal.VolumeObjects.PROTECTION_FINALIZER;
 import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_NAMESPACE;
@@ -137,18 +136,19 @@ record HistoryObjects(InMemoryApiServer server, ManualClock clock) {
       ObjectNode claim, ObjectNode volume, List<VolumeHealthCondition> health) {
     // The PV's claimRef needs the PVC's UID, so choose it here. The server assigns the PV's UID.
     String uid = UUID.randomUUID().toString();
-    objectAt(claim, "/metadata").put("uid", uid).remove(List.of("creationTimestamp"));
-    objectAt(claim, "/spec").put("volumeName", "pvc-" + uid);
-    objectAt(claim, "/status").remove("healthStatus");
+    claim.withObject("/metadata").put("uid", uid).remove(List.of("creationTimestamp"));
+    claim.withObject("/spec").put("volumeName", "pvc-" + uid);
+    claim.withObject("/status").remove("healthStatus");
     if (!health.isEmpty()) {
       var stored = new VolumeHealthStatus(health, clock.instant());
-      objectAt(claim, "/status").set("healthStatus", Json.parse(stored.toJson()));
+      claim.withObject("/status").set("healthStatus", Json.parse(stored.toJson()));
     }
-    objectAt(volume, "/metadata")
+    volume
+        .withObject("/metadata")
         .put("name", "pvc-" + uid)
         .remove(List.of("uid", "creationTimestamp"));
-    objectAt(volume, "/spec/claimRef").put("uid", uid);
-    objectAt(volume, "/spec/csi").put("volumeHandle", "disk-" + uid);
+    volume.withObject("/spec/claimRef").put("uid", uid);
+    volume.withObject("/spec/csi").put("volumeHandle", "disk-" + uid);
     server.create(volume.toString());
     server.create(claim.toString());
   }

@@ -1,7 +1,6 @@
 package io.github.csihealth.testkit.contract;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 import static io.github.csihealth.testkit.contract.ContractRule.CLOCK_SKEW_IS_TOLERATED;
 import static io.github.csihealth.testkit.contract.ContractRule.OTHER_FIELDS_ARE_KEPT;
 import static io.github.csihealth.testkit.contract.ContractRule.RECOVERIES_MOVE_THE_TIME;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class WriterRules<C extends HealthCondition<C>> {
   private static final Trait RECREATION =
       new Trait(
-          "recreated the object", object -> objectAt(object, "/metadata").put("uid", "recreated"));
+          "recreated the object", object -> object.withObject("/metadata").put("uid", "recreated"));
 
   /**
    * A broken rule.

@@ -1,8 +1,5 @@
 package io.github.csihealth.testkit.internal;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.arrayAt;
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
-
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
@@ -25,15 +22,15 @@ public record VolumeObjects(String namespace, String claimName, String claimUid)
    */
   public ObjectNode claim(String volumeName, String phase, VolumeHealthStatus health) {
     ObjectNode claim = newObject("PersistentVolumeClaim", claimName, phase);
-    objectAt(claim, "/metadata").put("namespace", namespace).put("uid", claimUid);
-    objectAt(claim, "/spec/resources/requests").put("storage", "1Gi");
-    objectAt(claim, "/status/capacity").put("storage", "1Gi");
-    arrayAt(claim, "/status/accessModes").add("ReadWriteOnce");
+    claim.withObject("/metadata").put("namespace", namespace).put("uid", claimUid);
+    claim.withObject("/spec/resources/requests").put("storage", "1Gi");
+    claim.withObject("/status/capacity").put("storage", "1Gi");
+    claim.withArray("/status/accessModes").add("ReadWriteOnce");
     if (!volumeName.isEmpty()) {
-      objectAt(claim, "/spec").put("volumeName", volumeName);
+      claim.withObject("/spec").put("volumeName", volumeName);
     }
     if (!health.equals(VolumeHealthStatus.ABSENT)) {
-      objectAt(claim, "/status").putRawValue("healthStatus", new RawValue(health.toJson()));
+      claim.withObject("/status").putRawValue("healthStatus", new RawValue(health.toJson()));
     }
     return claim;
   }
@@ -44,7 +41,7 @@ public record VolumeObjects(String namespace, String claimName, String claimUid)
    */
   public ObjectNode volume(String name, String driver, String handle, String phase) {
     ObjectNode volume = newObject("PersistentVolume", name, phase);
-    ObjectNode spec = objectAt(volume, "/spec");
+    ObjectNode spec = volume.withObject("/spec");
     spec.putObject("capacity").put("storage", "1Gi");
     if (driver.isEmpty() && handle.isEmpty()) {
       spec.putObject("nfs").put("server", "nfs.example.com").put("path", "/");

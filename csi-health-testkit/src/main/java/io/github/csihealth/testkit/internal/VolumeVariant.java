@@ -1,8 +1,5 @@
 package io.github.csihealth.testkit.internal;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.arrayAt;
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,31 +114,34 @@ public record VolumeVariant(String handlePattern, boolean isProvisioned, State s
 
   /** Changes a plain PVC into this variant. To make it Terminating, delete it after creating it. */
   public ObjectNode adaptClaim(ObjectNode claim, String driver) {
-    adaptSpec(objectAt(claim, "/spec"));
-    objectAt(claim, "/status").set("accessModes", claim.at("/spec/accessModes"));
+    adaptSpec(claim.withObject("/spec"));
+    claim.withObject("/status").set("accessModes", claim.at("/spec/accessModes"));
     if (isProvisioned) {
-      objectAt(claim, "/metadata/annotations")
+      claim
+          .withObject("/metadata/annotations")
           .put("pv.kubernetes.io/bound-by-controller", "yes")
           .put("volume.kubernetes.io/storage-provisioner", driver);
     }
     switch (state) {
       case TERMINATING ->
-          arrayAt(claim, "/metadata/finalizers").add("kubernetes.io/pvc-protection");
+          claim.withArray("/metadata/finalizers").add("kubernetes.io/pvc-protection");
       case RESIZING -> {
-        objectAt(claim, "/spec/resources/requests").put("storage", "100Gi");
-        objectAt(claim, "/status/allocatedResourceStatuses").put("storage", "NodeResizePending");
+        claim.withObject("/spec/resources/requests").put("storage", "100Gi");
+        claim.withObject("/status/allocatedResourceStatuses").put("storage", "NodeResizePending");
         addCondition(claim, "Resizing");
         addCondition(claim, "FileSystemResizePending");
       }
       case MODIFYING -> {
-        objectAt(claim, "/spec").put("volumeAttributesClassName", "gold");
-        objectAt(claim, "/status/modifyVolumeStatus")
+        claim.withObject("/spec").put("volumeAttributesClassName", "gold");
+        claim
+            .withObject("/status/modifyVolumeStatus")
             .put("targetVolumeAttributesClassName", "gold")
             .put("status", "InProgress");
         addCondition(claim, "ModifyingVolume");
       }
       case EPHEMERAL ->
-          arrayAt(claim, "/metadata/ownerReferences")
+          claim
+              .withArray("/metadata/ownerReferences")
               .addObject()
               .put("apiVersion", "v1")
               .put("kind", "Pod")
@@ -155,14 +155,14 @@ public record VolumeVariant(String handlePattern, boolean isProvisioned, State s
 
   /** Changes a plain PV into this variant. To make it Terminating, delete it after creating it. */
   public ObjectNode adaptVolume(ObjectNode volume, String driver) {
-    ObjectNode spec = objectAt(volume, "/spec");
+    ObjectNode spec = volume.withObject("/spec");
     adaptSpec(spec);
     spec.put("persistentVolumeReclaimPolicy", isProvisioned ? "Delete" : "Retain");
     if (isProvisioned) {
-      objectAt(volume, "/metadata/annotations").put("pv.kubernetes.io/provisioned-by", driver);
+      volume.withObject("/metadata/annotations").put("pv.kubernetes.io/provisioned-by", driver);
     }
     if (state == State.VOLUME_TERMINATING) {
-      arrayAt(volume, "/metadata/finalizers").add("kubernetes.io/pv-protection");
+      volume.withArray("/metadata/finalizers").add("kubernetes.io/pv-protection");
     }
     return volume;
   }
@@ -180,7 +180,7 @@ public record VolumeVariant(String handlePattern, boolean isProvisioned, State s
   }
 
   private static void addCondition(ObjectNode claim, String type) {
-    arrayAt(claim, "/status/conditions").addObject().put("type", type).put("status", "True");
+    claim.withArray("/status/conditions").addObject().put("type", type).put("status", "True");
   }
 
   /** Adds the form of the volume handle to {@link #toString}, unless it is the plain one. */

@@ -1,7 +1,6 @@
 package io.github.csihealth.testkit.kubelet;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -96,7 +95,8 @@ final class CsiNodeStatus {
     ObjectNode patch = newConditionalPatch(csiNode);
     for (String field : List.of("drivers", "driverRegistrations")) {
       if (csiNode.path("spec").has(field)) {
-        objectAt(patch, "/spec")
+        patch
+            .withObject("/spec")
             .set(field, withoutDriver(csiNode.path("spec").path(field), driver));
       }
     }

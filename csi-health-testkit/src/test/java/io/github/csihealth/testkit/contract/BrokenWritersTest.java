@@ -2,7 +2,6 @@ package io.github.csihealth.testkit.contract;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static io.github.csihealth.model.KubernetesVersion.V1_38;
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 import static io.github.csihealth.testkit.contract.ApiRequests.MERGE_PATCH;
 import static io.github.csihealth.testkit.contract.ContractRule.OTHER_FIELDS_ARE_KEPT;
 import static io.github.csihealth.testkit.contract.ContractRule.RECOVERY_CLEARS_CONDITIONS;
@@ -118,7 +117,7 @@ class BrokenWritersTest {
         (pod, volume, report, now) -> {
           JsonNode object = Json.parse(pod);
           firstVersion.compareAndSet(null, Json.metadata(object, "resourceVersion"));
-          objectAt(object, "/metadata").put("resourceVersion", firstVersion.get());
+          object.withObject("/metadata").put("resourceVersion", firstVersion.get());
           return correct.patch(object.toString(), volume, report, now);
         };
 

@@ -1,7 +1,7 @@
 /**
  * Helpers for Jackson that several modules share. Not API; may change in any release.
  *
- * <p>Tests: {@code JsonTreesTest} and {@code ManagedFieldsOptionTest}.
+ * <p>Tests: {@code ManagedFieldsOptionTest}.
  */
 @org.jspecify.annotations.NullMarked
 package io.github.csihealth.model.internal.json;

@@ -1,7 +1,5 @@
 package io.github.csihealth.operator.internal.replace;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
-import static io.github.csihealth.model.internal.json.JsonTrees.properties;
 import static io.github.csihealth.operator.internal.objects.StorageClassFields.NO_CLASS;
 import static io.github.csihealth.reconcile.internal.objects.ObjectFields.isTerminating;
 
@@ -53,13 +51,15 @@ record ClaimCopy(JsonNode json, String remarks) {
             .put("kind", "PersistentVolumeClaim");
     ObjectNode old = claim.deepCopy();
     ObjectNode metadata =
-        objectAt(old, "/metadata")
+        old.withObject("/metadata")
             .retain("namespace", "name", "labels", "annotations", "ownerReferences");
-    properties(objectAt(metadata, "/annotations"))
+    metadata
+        .withObject("/annotations")
+        .properties()
         .removeIf(annotation ->
             VOLUME_ANNOTATION_PREFIXES.stream().anyMatch(annotation.getKey()::startsWith));
     copy.set("metadata", metadata);
-    copy.set("spec", objectAt(old, "/spec").without("volumeName"));
+    copy.set("spec", old.withObject("/spec").without("volumeName"));
     return copy;
   }
 
@@ -129,8 +129,8 @@ record ClaimCopy(JsonNode json, String remarks) {
             .orElse(NO_CLASS);
     boolean hasThatClass = ClaimFields.storageClass(claim).equals(Optional.of(storageClass));
     if (!storageClass.equals(NO_CLASS) && !hasThatClass) {
-      objectAt(claim, "/metadata/annotations").remove(STORAGE_CLASS_ANNOTATIONS);
-      objectAt(claim, "/spec").put("storageClassName", storageClass);
+      claim.withObject("/metadata/annotations").remove(STORAGE_CLASS_ANNOTATIONS);
+      claim.withObject("/spec").put("storageClassName", storageClass);
     }
   }
 

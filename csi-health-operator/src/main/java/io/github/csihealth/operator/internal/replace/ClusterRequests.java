@@ -1,6 +1,5 @@
 package io.github.csihealth.operator.internal.replace;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 import static io.github.csihealth.operator.internal.objects.StorageClassFields.NO_CLASS;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -220,7 +219,8 @@ public record ClusterRequests(
    */
   boolean isCreatingClaimsDenied() {
     ObjectNode review = object("authorization.k8s.io/v1", "SelfSubjectAccessReview");
-    objectAt(review, "/spec/resourceAttributes")
+    review
+        .withObject("/spec/resourceAttributes")
         .put("namespace", namespace)
         .put("verb", "create")
         .put("resource", "persistentvolumeclaims");
@@ -271,14 +271,14 @@ public record ClusterRequests(
    */
   void dryRunEviction(WorkloadPod pod) {
     ObjectNode eviction = eviction(pod);
-    objectAt(eviction, "/deleteOptions").putArray("dryRun").add("All");
+    eviction.withObject("/deleteOptions").putArray("dryRun").add("All");
     write("POST", evictionPath(pod) + DRY_RUN, eviction.toString(), EVICTION_PERMISSION);
   }
 
   private ObjectNode eviction(WorkloadPod pod) {
     ObjectNode eviction = object("policy/v1", "Eviction");
     eviction.putObject("metadata").put("namespace", namespace).put("name", pod.name());
-    objectAt(eviction, "/deleteOptions/preconditions").put("uid", pod.pod().uid());
+    eviction.withObject("/deleteOptions/preconditions").put("uid", pod.pod().uid());
     return eviction;
   }
 

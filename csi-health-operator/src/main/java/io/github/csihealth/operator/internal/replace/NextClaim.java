@@ -1,7 +1,5 @@
 package io.github.csihealth.operator.internal.replace;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.operator.internal.objects.ClaimFields;
@@ -47,7 +45,7 @@ record NextClaim(JsonNode json, String creator, String howToChange) {
     if (context.options().recreatesClaims()) {
       ObjectNode copy = ClaimCopy.toRecord(claim);
       // The replacer leaves out a data source that is gone, so that cannot be an obstacle.
-      objectAt(copy, "/spec").remove(ClaimFields.DATA_SOURCES);
+      copy.withObject("/spec").remove(ClaimFields.DATA_SOURCES);
       return Optional.of(new NextClaim(copy, REPLACER, "Edit the PVC"));
     }
     JsonNode manifest = Response.parse(ObjectFields.annotations(claim).path(LAST_APPLIED).asText());

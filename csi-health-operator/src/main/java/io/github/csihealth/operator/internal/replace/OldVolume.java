@@ -1,6 +1,5 @@
 package io.github.csihealth.operator.internal.replace;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 import static io.github.csihealth.operator.internal.replace.RecordAnnotation.AWAITING_READY;
 import static io.github.csihealth.operator.internal.replace.RecordAnnotation.CLAIM;
 import static io.github.csihealth.operator.internal.replace.RecordAnnotation.DELETION;
@@ -231,7 +230,7 @@ public record OldVolume(JsonNode json) {
   /** Returns a copy with the reclaim policy {@code Retain}. */
   OldVolume retained() {
     ObjectNode copy = json.deepCopy();
-    objectAt(copy, "/spec").put("persistentVolumeReclaimPolicy", "Retain");
+    copy.withObject("/spec").put("persistentVolumeReclaimPolicy", "Retain");
     return new OldVolume(copy);
   }
 
@@ -331,13 +330,13 @@ public record OldVolume(JsonNode json) {
 
   private OldVolume with(RecordAnnotation annotation, String value) {
     ObjectNode copy = json.deepCopy();
-    objectAt(copy, "/metadata/annotations").put(annotation.key(), value);
+    copy.withObject("/metadata/annotations").put(annotation.key(), value);
     return new OldVolume(copy);
   }
 
   private OldVolume without(RecordAnnotation... annotations) {
     ObjectNode copy = json.deepCopy();
-    ObjectNode stored = objectAt(copy, "/metadata/annotations");
+    ObjectNode stored = copy.withObject("/metadata/annotations");
     for (RecordAnnotation annotation : annotations) {
       stored.remove(annotation.key());
     }
@@ -346,13 +345,13 @@ public record OldVolume(JsonNode json) {
 
   private OldVolume withReplacedLabel() {
     ObjectNode copy = json.deepCopy();
-    objectAt(copy, "/metadata/labels").put(REPLACED_LABEL, "true");
+    copy.withObject("/metadata/labels").put(REPLACED_LABEL, "true");
     return new OldVolume(copy);
   }
 
   private OldVolume withoutReplacedLabel() {
     ObjectNode copy = json.deepCopy();
-    objectAt(copy, "/metadata/labels").remove(REPLACED_LABEL);
+    copy.withObject("/metadata/labels").remove(REPLACED_LABEL);
     return new OldVolume(copy);
   }
 }

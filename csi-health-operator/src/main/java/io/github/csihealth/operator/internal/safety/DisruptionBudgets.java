@@ -1,6 +1,5 @@
 package io.github.csihealth.operator.internal.safety;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.properties;
 import static io.github.csihealth.reconcile.internal.objects.ObjectFields.elements;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -94,7 +93,7 @@ public final class DisruptionBudgets {
   }
 
   private static boolean matches(JsonNode selector, Map<String, String> labels) {
-    return properties(selector.path("matchLabels")).stream()
+    return selector.path("matchLabels").properties().stream()
             .allMatch(label -> label.getValue().asText().equals(labels.get(label.getKey())))
         && elements(selector.path("matchExpressions")).allMatch(term -> satisfies(term, labels));
   }

@@ -1,6 +1,5 @@
 package io.github.csihealth.operator.internal.view;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.properties;
 import static io.github.csihealth.reconcile.internal.objects.ObjectKeys.key;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.toUnmodifiableMap;
@@ -51,7 +50,7 @@ public final class ObservedClaims {
           LifecycleFields.creationTime(claim),
           ObjectFields.isTerminating(claim),
           Owner.controllerOrFirst(claim),
-          properties(ObjectFields.labels(claim)).stream()
+          ObjectFields.labels(claim).properties().stream()
               .collect(toUnmodifiableMap(Map.Entry::getKey, label -> label.getValue().asText())));
     }
   }

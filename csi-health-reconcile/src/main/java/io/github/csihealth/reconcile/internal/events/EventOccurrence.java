@@ -1,7 +1,5 @@
 package io.github.csihealth.reconcile.internal.events;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
-
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
@@ -97,11 +95,11 @@ record EventOccurrence(
             .put("count", count)
             .put("lastTimestamp", timestamp);
     if (HealthEventParser.isAmbiguous(event)) {
-      objectAt(json, "/metadata/annotations")
+      json.withObject("/metadata/annotations")
           .put(HealthEvent.KEYS_ANNOTATION, event.conditionKeys());
     }
     if (isReturn && !isFirst()) {
-      objectAt(json, "/metadata/annotations").put(SINCE_ANNOTATION, timestamp);
+      json.withObject("/metadata/annotations").put(SINCE_ANNOTATION, timestamp);
     }
     if (!isFirst()) {
       return new Request("PATCH", path + "/" + name, json.toString(), onResponse);
@@ -117,7 +115,7 @@ record EventOccurrence(
         .put("type", event.isWarning() ? "Warning" : "Normal")
         .put("reason", event.reason())
         .put("firstTimestamp", timestamp);
-    objectAt(json, "/metadata").put("namespace", subject.eventNamespace()).put("name", name);
+    json.withObject("/metadata").put("namespace", subject.eventNamespace()).put("name", name);
     json.putObject("source").put("component", source);
     ObjectNode object =
         json.putObject("involvedObject")

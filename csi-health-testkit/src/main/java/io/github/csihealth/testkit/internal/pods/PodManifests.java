@@ -1,8 +1,5 @@
 package io.github.csihealth.testkit.internal.pods;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.arrayAt;
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -14,13 +11,13 @@ public final class PodManifests {
 
   /** Returns the container of this name, and adds it if the pod has none. */
   static ObjectNode getOrAddContainer(ObjectNode pod, String name) {
-    return getOrAdd(arrayAt(pod, "/spec/containers"), name);
+    return getOrAdd(pod.withArray("/spec/containers"), name);
   }
 
   /** Returns the init container of this name, and adds it if the pod has none. */
   @CanIgnoreReturnValue
   static ObjectNode getOrAddInitContainer(ObjectNode pod, String name) {
-    return getOrAdd(arrayAt(pod, "/spec/initContainers"), name);
+    return getOrAdd(pod.withArray("/spec/initContainers"), name);
   }
 
   private static ObjectNode getOrAdd(ArrayNode containers, String name) {
@@ -37,9 +34,9 @@ public final class PodManifests {
   }
 
   public static void setGenericEphemeral(ObjectNode volume) {
-    ObjectNode spec = objectAt(volume, "/ephemeral/volumeClaimTemplate/spec");
+    ObjectNode spec = volume.withObject("/ephemeral/volumeClaimTemplate/spec");
     spec.putArray("accessModes").add("ReadWriteOnce");
-    objectAt(spec, "/resources/requests").put("storage", "1Gi");
+    spec.withObject("/resources/requests").put("storage", "1Gi");
   }
 
   public static void setInlineCsi(ObjectNode volume, String driver) {
@@ -51,8 +48,10 @@ public final class PodManifests {
    */
   @CanIgnoreReturnValue
   public static ObjectNode addToken(ObjectNode pod) {
-    ObjectNode volume = arrayAt(pod, "/spec/volumes").addObject();
-    arrayAt(volume.put("name", "kube-api-access-x7k2p"), "/projected/sources")
+    ObjectNode volume = pod.withArray("/spec/volumes").addObject();
+    volume
+        .put("name", "kube-api-access-x7k2p")
+        .withArray("/projected/sources")
         .addObject()
         .putObject("serviceAccountToken")
         .put("path", "token");

@@ -1,8 +1,5 @@
 package io.github.csihealth.testkit.internal.pods;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.arrayAt;
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -58,14 +55,14 @@ public enum PodState {
       PodManifests.getOrAddInitContainer(pod, "restore");
     }
     if (this == TERMINATING) {
-      ObjectNode metadata = objectAt(pod, "/metadata");
+      ObjectNode metadata = pod.withObject("/metadata");
       metadata.put("deletionTimestamp", ENDED).put("deletionGracePeriodSeconds", 30);
       metadata.putArray("finalizers").add("example.com/backup");
     }
     if (isFinished()) {
-      objectAt(pod, "/spec").put("restartPolicy", "Never");
+      pod.withObject("/spec").put("restartPolicy", "Never");
     }
-    ObjectNode status = objectAt(pod, "/status").put("phase", phase);
+    ObjectNode status = pod.withObject("/status").put("phase", phase);
     status.put("hostIP", "192.0.2.1").put("startTime", STARTED).put("qosClass", "BestEffort");
     setConditions(status, pod.path("spec"));
     setContainerStatuses(pod, "initContainers", "initContainerStatuses");
@@ -95,9 +92,9 @@ public enum PodState {
   }
 
   private void setContainerStatuses(ObjectNode pod, String specField, String statusField) {
-    objectAt(pod, "/status").remove(statusField);
+    pod.withObject("/status").remove(statusField);
     for (JsonNode container : pod.path("spec").path(specField)) {
-      ObjectNode status = arrayAt(pod, "/status/" + statusField).addObject();
+      ObjectNode status = pod.withArray("/status/" + statusField).addObject();
       status.put("name", container.path("name").asText());
       status.put("image", container.path("image").asText()).put("imageID", "");
       status.put("ready", this == READY);

@@ -1,8 +1,5 @@
 package io.github.csihealth.testkit.internal.pods;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.arrayAt;
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 
@@ -58,7 +55,8 @@ public enum VolumeUse {
   @CanIgnoreReturnValue
   private static ObjectNode mount(ObjectNode container, ObjectNode volume) {
     String name = volume.path("name").asText();
-    return arrayAt(container, "/volumeMounts")
+    return container
+        .withArray("/volumeMounts")
         .addObject()
         .put("name", name)
         .put("mountPath", "/mnt/" + name);
@@ -80,10 +78,11 @@ public enum VolumeUse {
       return;
     }
     if (volume.has("ephemeral")) {
-      objectAt(volume, "/ephemeral/volumeClaimTemplate/spec").put("volumeMode", "Block");
+      volume.withObject("/ephemeral/volumeClaimTemplate/spec").put("volumeMode", "Block");
     }
     String name = volume.path("name").asText();
-    arrayAt(container, "/volumeDevices")
+    container
+        .withArray("/volumeDevices")
         .addObject()
         .put("name", name)
         .put("devicePath", "/dev/" + name);

@@ -1,8 +1,5 @@
 package io.github.csihealth.testkit.internal.writer;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.arrayAt;
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
@@ -57,7 +54,7 @@ public record CsiNodeTarget(KubernetesVersion version, String name)
   @Override
   public ObjectNode newObject() {
     ObjectNode node = Json.object().put("apiVersion", "storage.k8s.io/v1").put("kind", "CSINode");
-    objectAt(node, "/metadata/annotations").put("example.com/note", "keep");
+    node.withObject("/metadata/annotations").put("example.com/note", "keep");
     return node;
   }
 
@@ -71,7 +68,7 @@ public record CsiNodeTarget(KubernetesVersion version, String name)
     return Stream.of("node-1", "ip-192-0-2-1.eu.example.com")
         .map(node ->
             new Trait(
-                "the node is " + node, object -> objectAt(object, "/metadata").put("name", node)))
+                "the node is " + node, object -> object.withObject("/metadata").put("name", node)))
         .toList();
   }
 
@@ -103,7 +100,7 @@ public record CsiNodeTarget(KubernetesVersion version, String name)
 
   @CanIgnoreReturnValue
   private static ObjectNode register(ObjectNode node, String driver) {
-    ObjectNode entry = arrayAt(node, "/spec/drivers").addObject();
+    ObjectNode entry = node.withArray("/spec/drivers").addObject();
     entry.put("name", driver).put("nodeID", "i-0a1b2c");
     entry.putArray("topologyKeys").add("topology.kubernetes.io/zone");
     entry.putObject("allocatable").put("count", 25);

@@ -1,8 +1,6 @@
 package io.github.csihealth.testkit.internal.writer;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
-import static io.github.csihealth.model.internal.json.JsonTrees.arrayAt;
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -113,8 +111,8 @@ record HealthEntries<C extends HealthCondition<C>>(Target<C> target) {
   }
 
   private static void changeMetadata(ObjectNode object) {
-    objectAt(object, "/metadata/labels").put("tier", "gold");
-    objectAt(object, "/metadata/annotations").put("example.com/note", "changed");
+    object.withObject("/metadata/labels").put("tier", "gold");
+    object.withObject("/metadata/annotations").put("example.com/note", "changed");
   }
 
   /**
@@ -124,9 +122,9 @@ record HealthEntries<C extends HealthCondition<C>>(Target<C> target) {
   JsonNode withoutHealthUnderTest(JsonNode stored) {
     ObjectNode object = stored.deepCopy();
     Json.removeNulls(object);
-    objectAt(object, "/metadata").remove(List.of("resourceVersion", "managedFields"));
+    object.withObject("/metadata").remove(List.of("resourceVersion", "managedFields"));
     ArrayNode entries = getOrCreateList(object);
-    ObjectNode byName = objectAt(object, "/status").putObject(target.listField());
+    ObjectNode byName = object.withObject("/status").putObject(target.listField());
     for (JsonNode entry : entries) {
       if (isUnderTest(entry)) {
         ((ObjectNode) entry)
@@ -195,6 +193,6 @@ record HealthEntries<C extends HealthCondition<C>>(Target<C> target) {
 
   /** Returns the list, and creates it if it is absent. The API server drops an empty one. */
   ArrayNode getOrCreateList(ObjectNode object) {
-    return arrayAt(object, "/status/" + target.listField());
+    return object.withArray("/status/" + target.listField());
   }
 }

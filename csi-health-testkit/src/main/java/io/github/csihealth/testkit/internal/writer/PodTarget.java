@@ -1,8 +1,6 @@
 package io.github.csihealth.testkit.internal.writer;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
-import static io.github.csihealth.model.internal.json.JsonTrees.arrayAt;
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -60,9 +58,9 @@ public record PodTarget(KubernetesVersion version, String driver)
   @Override
   public ObjectNode newObject() {
     ObjectNode pod = Json.object().put("apiVersion", "v1").put("kind", "Pod");
-    objectAt(pod, "/metadata").put("namespace", "shop").put("name", "web-0");
-    objectAt(pod, "/spec").put("nodeName", "node-1");
-    ArrayNode volumes = arrayAt(pod, "/spec/volumes");
+    pod.withObject("/metadata").put("namespace", "shop").put("name", "web-0");
+    pod.withObject("/spec").put("nodeName", "node-1");
+    ArrayNode volumes = pod.withArray("/spec/volumes");
     for (String name : OTHER_VOLUMES.all()) {
       PodManifests.setClaim(volumes.addObject().put("name", name), name + "-web-0");
     }
@@ -88,13 +86,13 @@ public record PodTarget(KubernetesVersion version, String driver)
         new Trait("a Job owns the pod", pod -> setOwner(pod, "batch/v1", "Job")),
         new Trait(
             "the pod is default/debug.1, and has no owner, labels or annotations",
-            pod -> objectAt(pod, "/metadata").put("namespace", "default").put("name", "debug.1")));
+            pod -> pod.withObject("/metadata").put("namespace", "default").put("name", "debug.1")));
   }
 
   private static void setOwner(ObjectNode pod, String apiVersion, String kind) {
-    objectAt(pod, "/metadata/labels").put("app", "web");
-    objectAt(pod, "/metadata/annotations").put("example.com/note", "keep");
-    arrayAt(pod, "/metadata/ownerReferences")
+    pod.withObject("/metadata/labels").put("app", "web");
+    pod.withObject("/metadata/annotations").put("example.com/note", "keep");
+    pod.withArray("/metadata/ownerReferences")
         .addObject()
         .put("apiVersion", apiVersion)
         .put("kind", kind)

@@ -1,6 +1,5 @@
 package io.github.csihealth.testkit.internal.writer;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 import static java.net.HttpURLConnection.HTTP_BAD_REQUEST;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -69,7 +68,7 @@ final class SingleObjectServer {
 
   private static JsonNode withoutFinalizers(JsonNode object) {
     ObjectNode copy = object.deepCopy();
-    objectAt(copy, "/metadata").remove("finalizers");
+    copy.withObject("/metadata").remove("finalizers");
     return copy;
   }
 

@@ -1,7 +1,5 @@
 package io.github.csihealth.testkit.internal.apiserver.base;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.properties;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ImmutableBiMap;
@@ -39,7 +37,7 @@ public final class EventConversion {
 
   private static ObjectNode withRenamedFields(JsonNode event, Map<String, String> names) {
     ObjectNode renamed = Json.object();
-    for (Map.Entry<String, JsonNode> field : properties(event)) {
+    for (Map.Entry<String, JsonNode> field : event.properties()) {
       renamed.set(names.getOrDefault(field.getKey(), field.getKey()), field.getValue());
     }
     return renamed;

@@ -1,7 +1,5 @@
 package io.github.csihealth.testkit.internal.apiserver.base;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.properties;
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -65,7 +63,7 @@ public final class Json {
   /** Removes all members that are null, at any depth. */
   public static void removeNulls(JsonNode node) {
     if (node instanceof ObjectNode object) {
-      properties(object).removeIf(member -> member.getValue().isNull());
+      object.properties().removeIf(member -> member.getValue().isNull());
     }
     node.forEach(Json::removeNulls);
   }

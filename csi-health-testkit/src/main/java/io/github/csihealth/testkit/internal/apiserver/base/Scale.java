@@ -1,8 +1,5 @@
 package io.github.csihealth.testkit.internal.apiserver.base;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
-import static io.github.csihealth.model.internal.json.JsonTrees.properties;
-
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -51,7 +48,7 @@ public record Scale(JsonPointer specReplicas, JsonPointer statusReplicas) {
     ObjectNode status =
         scale.putObject("status").put("replicas", workload.at(statusReplicas).asInt());
     String selector =
-        properties(workload.at("/spec/selector/matchLabels")).stream()
+        workload.at("/spec/selector/matchLabels").properties().stream()
             .map(label -> label.getKey() + "=" + label.getValue().asText())
             .collect(Collectors.joining(","));
     if (!selector.isEmpty()) {
@@ -77,13 +74,14 @@ public record Scale(JsonPointer specReplicas, JsonPointer statusReplicas) {
                   "spec.replicas", replicas.asText(), "must be greater than or equal to 0")));
     }
     ObjectNode changed = workload.deepCopy();
-    objectAt(changed, specReplicas.head().toString())
+    changed
+        .withObject(specReplicas.head())
         .put(specReplicas.last().getMatchingProperty(), replicas.asInt());
     // Copy the client's UID and resource version, so that the write checks them.
     for (String precondition : List.of("uid", "resourceVersion")) {
       String given = Json.metadata(scale, precondition);
       if (!given.isEmpty()) {
-        objectAt(changed, "/metadata").put(precondition, given);
+        changed.withObject("/metadata").put(precondition, given);
       }
     }
     return changed;

@@ -1,7 +1,5 @@
 package io.github.csihealth.testkit.internal.apiserver.rules;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.properties;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
@@ -55,7 +53,7 @@ final class ImmutableFields {
   private static void removeDefaults(JsonNode node) {
     node.forEach(ImmutableFields::removeDefaults);
     if (node instanceof ObjectNode object) {
-      properties(object).removeIf(field -> isDefault(field.getKey(), field.getValue()));
+      object.properties().removeIf(field -> isDefault(field.getKey(), field.getValue()));
     }
   }
 

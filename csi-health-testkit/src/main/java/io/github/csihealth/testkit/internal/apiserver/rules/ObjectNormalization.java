@@ -1,8 +1,5 @@
 package io.github.csihealth.testkit.internal.apiserver.rules;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
-import static io.github.csihealth.model.internal.json.JsonTrees.properties;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.KubernetesVersion;
@@ -39,7 +36,7 @@ public final class ObjectNormalization {
     ObjectNode object = Json.object().put("kind", type.kind()).put("apiVersion", type.apiVersion());
     requireObjectOrMissing(given, "an object of the kind " + type.kind());
     requireTypeMeta(given, object);
-    for (Map.Entry<String, JsonNode> member : properties(given)) {
+    for (Map.Entry<String, JsonNode> member : given.properties()) {
       object.set(member.getKey(), member.getValue().deepCopy());
     }
     Json.removeNulls(object);
@@ -47,7 +44,7 @@ public final class ObjectNormalization {
       requireObjectOrMissing(object.path(part), part);
     }
     if (type.hasStatus() && !type.isCustom()) {
-      objectAt(object, "/status"); // Adds an empty status if there is none.
+      object.withObject("/status"); // Adds an empty status if there is none.
     }
     normalizeMetadata(object);
     HealthNormalization.normalize(type, object, version);
@@ -73,7 +70,7 @@ public final class ObjectNormalization {
    * Rejects a {@code kind} or {@code apiVersion} that differs from its value in {@code typeMeta}.
    */
   private static void requireTypeMeta(JsonNode given, ObjectNode typeMeta) {
-    for (Map.Entry<String, JsonNode> member : properties(given)) {
+    for (Map.Entry<String, JsonNode> member : given.properties()) {
       String name = member.getKey();
       if (typeMeta.has(name) && !typeMeta.path(name).equals(member.getValue())) {
         throw new MalformedContentException(
@@ -105,8 +102,9 @@ public final class ObjectNormalization {
   }
 
   private static void normalizeMetadata(ObjectNode object) {
-    ObjectNode metadata = objectAt(object, "/metadata");
-    properties(metadata)
+    ObjectNode metadata = object.withObject("/metadata");
+    metadata
+        .properties()
         .removeIf(member -> member.getValue().isEmpty() && member.getValue().isContainerNode());
     for (String field : IDENTITY_FIELDS) {
       if (metadata.has(field) && !metadata.path(field).isTextual()) {

@@ -1,7 +1,5 @@
 package io.github.csihealth.testkit.internal.apiserver.rules;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.properties;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
@@ -88,7 +86,7 @@ public final class ObjectValidation {
       causes.add(StatusCause.invalid("metadata.name", name, "must be a DNS subdomain"));
     }
     int annotationBytes =
-        properties(object.path("metadata").path("annotations")).stream()
+        object.path("metadata").path("annotations").properties().stream()
             .map(annotation -> annotation.getKey() + annotation.getValue().asText())
             .mapToInt(text -> text.getBytes(StandardCharsets.UTF_8).length)
             .sum();
@@ -105,7 +103,7 @@ public final class ObjectValidation {
           StatusCause.invalid("metadata.generateName", prefix, "must begin a DNS subdomain"));
     }
     for (String field : List.of("labels", "annotations")) {
-      for (Map.Entry<String, JsonNode> entry : properties(metadataIfChanged(field))) {
+      for (Map.Entry<String, JsonNode> entry : metadataIfChanged(field).properties()) {
         if (!NameValidation.isQualified(entry.getKey())) {
           addInvalid("metadata." + field, entry.getKey(), "must be a qualified name");
         }

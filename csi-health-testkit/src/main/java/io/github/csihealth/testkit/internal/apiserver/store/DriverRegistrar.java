@@ -1,7 +1,5 @@
 package io.github.csihealth.testkit.internal.apiserver.store;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.arrayAt;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.CsiNode;
@@ -57,7 +55,7 @@ final class DriverRegistrar {
 
   private static ObjectNode withDriver(JsonNode node, String driver) {
     ObjectNode copy = node.deepCopy();
-    arrayAt(copy, "/spec/drivers")
+    copy.withArray("/spec/drivers")
         .addObject()
         .put("name", driver)
         .put("nodeID", Json.metadata(copy, "name"));

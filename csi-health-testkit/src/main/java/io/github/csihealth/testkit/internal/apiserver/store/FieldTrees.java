@@ -1,7 +1,5 @@
 package io.github.csihealth.testkit.internal.apiserver.store;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.properties;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -49,7 +47,7 @@ final class FieldTrees {
 
   ObjectNode toFieldTree(JsonNode object) {
     ObjectNode tree = Json.object();
-    for (Map.Entry<String, JsonNode> member : properties(object)) {
+    for (Map.Entry<String, JsonNode> member : object.properties()) {
       tree.set(FIELD_PREFIX + member.getKey(), encodeValue(member.getKey(), member.getValue()));
     }
     return tree;
@@ -79,7 +77,7 @@ final class FieldTrees {
   /** Reverses {@link #toFieldTree}. */
   ObjectNode toObject(JsonNode tree) {
     ObjectNode object = Json.object();
-    for (Map.Entry<String, JsonNode> field : properties(tree)) {
+    for (Map.Entry<String, JsonNode> field : tree.properties()) {
       String name = field.getKey().substring(FIELD_PREFIX.length());
       object.set(name, decodeValue(name, field.getValue()));
     }
@@ -95,7 +93,7 @@ final class FieldTrees {
 
   private ArrayNode decodeKeyedList(JsonNode entries) {
     ArrayNode list = JsonNodeFactory.instance.arrayNode();
-    for (Map.Entry<String, JsonNode> entry : properties(entries)) {
+    for (Map.Entry<String, JsonNode> entry : entries.properties()) {
       ObjectNode key = (ObjectNode) Json.parse(entry.getKey().substring(KEY_PREFIX.length()));
       list.add(key.setAll(toObject(entry.getValue())));
     }
@@ -105,7 +103,7 @@ final class FieldTrees {
   /** Returns a copy of a field tree with an empty object in place of each value. */
   static ObjectNode toFieldSet(JsonNode tree) {
     ObjectNode fieldSet = Json.object();
-    for (Map.Entry<String, JsonNode> field : properties(tree)) {
+    for (Map.Entry<String, JsonNode> field : tree.properties()) {
       fieldSet.set(field.getKey(), toFieldSet(field.getValue()));
     }
     return fieldSet;

@@ -2,7 +2,6 @@ package io.github.csihealth.testkit.internal.apiserver.store;
 
 import static com.google.common.base.Preconditions.checkState;
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -136,7 +135,7 @@ public final class HealthSetter {
         WriteTarget.ofTest(key, WriteTarget.STATUS),
         old -> {
           ObjectNode changed = old.deepCopy();
-          change.accept(objectAt(changed, "/status"));
+          change.accept(changed.withObject("/status"));
           return changed;
         });
   }

@@ -1,7 +1,5 @@
 package io.github.csihealth.testkit.internal.apiserver.store;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.properties;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
@@ -19,7 +17,8 @@ public final class MergePatch {
     if (document instanceof ObjectNode object) {
       patched.setAll(object);
     }
-    properties(members)
+    members
+        .properties()
         .forEach(member -> {
           String name = member.getKey();
           if (member.getValue().isNull()) {

@@ -1,7 +1,5 @@
 package io.github.csihealth.testkit.internal.apiserver.store;
 
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
@@ -120,7 +118,7 @@ public final class ObjectStore {
 
   private ObjectNode withCurrentRevision(ObjectNode object) {
     ObjectNode copy = object.deepCopy();
-    objectAt(copy, "/metadata").put("resourceVersion", Long.toString(revision));
+    copy.withObject("/metadata").put("resourceVersion", Long.toString(revision));
     return copy;
   }
 

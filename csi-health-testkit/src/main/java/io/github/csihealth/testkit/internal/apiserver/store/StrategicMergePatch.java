@@ -1,7 +1,6 @@
 package io.github.csihealth.testkit.internal.apiserver.store;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
-import static io.github.csihealth.model.internal.json.JsonTrees.properties;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -57,7 +56,7 @@ final class StrategicMergePatch {
     ObjectNode patched = mergeObjects(object.deepCopy(), patch.deepCopy(), "");
     // A real server drops the directives that it did not use, like any unknown field.
     if (patched.path("status") instanceof ObjectNode status) {
-      properties(status).removeIf(member -> isDirective(member.getKey()));
+      status.properties().removeIf(member -> isDirective(member.getKey()));
     }
     return patched;
   }
@@ -69,7 +68,7 @@ final class StrategicMergePatch {
       }
       patch.forEach(entry -> requireSupported(entry, path));
     }
-    for (Map.Entry<String, JsonNode> member : properties(patch)) {
+    for (Map.Entry<String, JsonNode> member : patch.properties()) {
       String name = member.getKey();
       if (!isDirective(name)) {
         requireSupported(member.getValue(), path + "/" + name);
@@ -120,7 +119,7 @@ final class StrategicMergePatch {
     if (patch.has(RETAIN_KEYS)) {
       stored.retain(retainedKeys(patch));
     }
-    for (Map.Entry<String, JsonNode> member : properties(patch)) {
+    for (Map.Entry<String, JsonNode> member : patch.properties()) {
       String name = member.getKey();
       if (name.startsWith(SET_ORDER)) {
         mergeInOrder(stored, patch, name.substring(SET_ORDER.length()), path);
@@ -138,7 +137,7 @@ final class StrategicMergePatch {
     }
     Set<String> retained = new HashSet<>();
     patch.path(RETAIN_KEYS).forEach(name -> retained.add(name.asText()));
-    for (Map.Entry<String, JsonNode> member : properties(patch)) {
+    for (Map.Entry<String, JsonNode> member : patch.properties()) {
       String name = member.getKey();
       if (!isDirective(name) && !member.getValue().isNull() && !retained.contains(name)) {
         throw ApiException.badRequest(RETAIN_KEYS + " lacks " + name + ", which the patch sets");
@@ -188,7 +187,7 @@ final class StrategicMergePatch {
     }
     if (patch.isObject()) {
       ObjectNode kept = Json.object();
-      for (Map.Entry<String, JsonNode> member : properties(patch)) {
+      for (Map.Entry<String, JsonNode> member : patch.properties()) {
         asNewValue(member.getValue()).ifPresent(value -> kept.set(member.getKey(), value));
       }
       return Optional.of(kept);

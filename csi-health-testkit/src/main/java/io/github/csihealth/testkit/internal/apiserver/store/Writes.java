@@ -1,7 +1,6 @@
 package io.github.csihealth.testkit.internal.apiserver.store;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
-import static io.github.csihealth.model.internal.json.JsonTrees.objectAt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -75,7 +74,7 @@ public final class Writes {
   /** Creates an object that a client sent, with a new uid and status. */
   public ObjectNode create(ResourceType type, String namespace, JsonNode given) {
     ObjectNode created = ObjectNormalization.normalizeAndCheckTimes(type, given, version);
-    ObjectNode metadata = objectAt(created, "/metadata");
+    ObjectNode metadata = created.withObject("/metadata");
     metadata.remove(List.of("uid", "resourceVersion", "creationTimestamp", DELETION_TIME));
     if (hasGeneration(type)) {
       metadata.remove("generation");
@@ -113,7 +112,7 @@ public final class Writes {
   public ObjectNode createAsGiven(JsonNode given, Consumer<ObjectNode> check) {
     ResourceType type = types.of(given);
     ObjectNode created = ObjectNormalization.normalize(type, given, version);
-    ObjectNode metadata = objectAt(created, "/metadata");
+    ObjectNode metadata = created.withObject("/metadata");
     if (!type.namespaced()) {
       metadata.remove("namespace");
     } else if (!metadata.has("namespace")) {
@@ -126,7 +125,7 @@ public final class Writes {
   /** Fills in the missing metadata of a new object, and validates and stores the object. */
   private ObjectNode insert(
       ResourceType type, ObjectNode created, Function<ObjectNode, List<StatusCause>> validation) {
-    ObjectNode metadata = objectAt(created, "/metadata");
+    ObjectNode metadata = created.withObject("/metadata");
     if (!metadata.has("uid")) {
       metadata.put("uid", UUID.randomUUID().toString());
     }
@@ -163,7 +162,7 @@ public final class Writes {
 
   /** Adds the conditions for which clients wait before they use a CustomResourceDefinition. */
   private static void markEstablished(ObjectNode definition) {
-    ArrayNode conditions = objectAt(definition, "/status").putArray("conditions");
+    ArrayNode conditions = definition.withObject("/status").putArray("conditions");
     for (String type : List.of("NamesAccepted", "Established")) {
       conditions.addObject().put("type", type).put("status", "True");
     }
@@ -255,7 +254,7 @@ public final class Writes {
       ObjectNode old = store.require(key);
       ObjectNode changed = change.apply(old);
       checkAndSetName(key, changed);
-      checkAndSetNamespace(objectAt(changed, "/metadata"), key.namespace());
+      checkAndSetNamespace(changed.withObject("/metadata"), key.namespace());
       WritePreconditions.checkResourceVersion(key, old, changed);
       setServerControlledFields(target, changed, old);
       if (target.isStatus() && changed.path(STATUS) instanceof ObjectNode status) {
@@ -276,7 +275,7 @@ public final class Writes {
       throw ApiException.badRequest(
           "the name of the object (" + name + ") is not that in the path (" + key.name() + ")");
     }
-    objectAt(object, "/metadata").put("name", key.name());
+    object.withObject("/metadata").put("name", key.name());
   }
 
   private static void checkAndSetNamespace(ObjectNode metadata, String namespace) {
@@ -300,7 +299,7 @@ public final class Writes {
    */
   private static void setServerControlledFields(
       WriteTarget target, ObjectNode changed, ObjectNode old) {
-    ObjectNode metadata = objectAt(changed, "/metadata");
+    ObjectNode metadata = changed.withObject("/metadata");
     JsonNode oldMetadata = old.path("metadata");
     restore(metadata, oldMetadata, "resourceVersion", "creationTimestamp", DELETION_TIME);
     if (hasGeneration(target.type())) {
@@ -375,7 +374,7 @@ public final class Writes {
 
   private static ObjectNode withoutOwner(ObjectNode object, ObjectNode owner) {
     ObjectNode orphan = object.deepCopy();
-    ObjectNode metadata = objectAt(orphan, "/metadata");
+    ObjectNode metadata = orphan.withObject("/metadata");
     if (metadata.putArray("ownerReferences").addAll(Owners.except(object, owner)).isEmpty()) {
       metadata.remove("ownerReferences");
     }
@@ -384,7 +383,7 @@ public final class Writes {
 
   private ObjectNode markedAsTerminating(ObjectNode object) {
     ObjectNode marked = object.deepCopy();
-    ObjectNode metadata = objectAt(marked, "/metadata").put(DELETION_TIME, now());
+    ObjectNode metadata = marked.withObject("/metadata").put(DELETION_TIME, now());
     long generation = metadata.path("generation").asLong();
     if (generation > 0) {
       metadata.put("generation", generation + 1);
