@@ -11,7 +11,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <grpc.transport>grpc-netty-shaded</grpc.transport>
-    <grpc.version>1.68.1</grpc.version>
+    <grpc.version>1.75.0</grpc.version>
   </properties>
 
   <dependencies>

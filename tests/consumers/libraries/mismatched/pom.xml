@@ -69,6 +69,7 @@
                 <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>2.17.3</version></artifactItem>
                 <artifactItem><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId><version>1.68.1</version></artifactItem>
                 <artifactItem><groupId>io.grpc</groupId><artifactId>grpc-core</artifactId><version>1.68.1</version></artifactItem>
+                <artifactItem><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><version>1.68.1</version></artifactItem>
                 <artifactItem><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><version>1.83.1</version></artifactItem>
                 <artifactItem><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId><version>1.75.0</version></artifactItem>
                 <artifactItem><groupId>io.grpc</groupId><artifactId>grpc-core</artifactId><version>1.79.0</version></artifactItem>

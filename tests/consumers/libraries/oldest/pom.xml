@@ -10,7 +10,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <grpc.version>1.60.0</grpc.version>
+    <grpc.version>1.75.0</grpc.version>
     <protobuf.version>3.25.0</protobuf.version>
   </properties>
 

@@ -45,6 +45,7 @@ class MismatchTest {
     "tree, jackson-databind-2.12.7, jackson-databind 2.12.7, jackson-bom 2.18",
     "driver, grpc-api-1.68.1, grpc-api-1.68.1.jar, Add io.grpc:grpc-netty-shaded",
     "driver, grpc-core-1.68.1 grpc-netty-shaded-1.83.1, grpc-core-1.68.1.jar, grpc-bom",
+    "driver, grpc-api-1.68.1 grpc-core-1.68.1 grpc-netty-shaded-1.68.1, shaded-1.68.1.jar, 1.75 or later",
     "driver, grpc-api-1.75.0 grpc-core-1.79.0 grpc-netty-1.79.0, grpc-api-1.75.0.jar, grpc-bom",
     "driver, grpc-core-1.79.0 grpc-netty-1.79.0 netty-codec-http2-4.2.15.Final, http2-4.2.15, netty-bom",
     "socket, grpc-core-1.79.0, grpc-api-, Add io.grpc:grpc-netty-shaded"

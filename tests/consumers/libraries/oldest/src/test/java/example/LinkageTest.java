@@ -16,10 +16,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Resolves each reference in the published jars against the libraries on this class path. {@code
- * invoker.properties} runs each test with the oldest version of gRPC that its classes support.
- */
+/** Resolves each reference in the published jars against the libraries on this class path. */
 class LinkageTest {
   private static final String ANY_TARGET = ".*";
   private static final JavaClass OBJECT = new ClassFileImporter().importClass(Object.class);
@@ -42,12 +39,7 @@ class LinkageTest {
             "io.github.csihealth.testkit",
             "io.github.csihealth.csi.mount",
             "io.github.csihealth.operator");
-    assertLinks(type -> !isEmbeddedTransport(type) && !isBlockingV2Stub(type), ANY_TARGET);
-  }
-
-  @Test
-  void theHealthServiceLinks() {
-    assertLinks(type -> isOfHealthService(type) && !isBlockingV2Stub(type), ANY_TARGET);
+    assertLinks(type -> !isEmbeddedTransport(type), ANY_TARGET);
   }
 
   /** Checks only references to gRPC's API and Guava. The others are optional, as for TLS. */
@@ -58,16 +50,6 @@ class LinkageTest {
 
   private static boolean isEmbeddedTransport(JavaClass type) {
     return type.getName().matches(".*[eE]mbedded.*");
-  }
-
-  /** These generated stubs need gRPC 1.75, and only their users load them. */
-  private static boolean isBlockingV2Stub(JavaClass type) {
-    return type.getName().contains("BlockingV2Stub");
-  }
-
-  /** Without {@code internal.poll}, which belongs to the pollers. They need a newer gRPC. */
-  private static boolean isOfHealthService(JavaClass type) {
-    return type.getPackageName().matches(".*\\.csi\\.(driver|mount|v1|internal\\.(?!poll)).*");
   }
 
   private static void assertLinks(Predicate<JavaClass> origins, String targetPattern) {

@@ -15,7 +15,7 @@
  *
  * <h2>Dependencies and logging</h2>
  *
- * <p>Add {@code io.grpc:grpc-netty} or {@code grpc-netty-shaded}, 1.60 or later, to your build. No
+ * <p>Add {@code io.grpc:grpc-netty} or {@code grpc-netty-shaded}, 1.75 or later, to your build. No
  * other package needs them. A test that has neither uses the transport inside the testkit.
  *
  * <p>At level DEBUG, the logger {@code io.grpc.netty} prints all messages with their secrets. Keep

@@ -79,7 +79,7 @@ public final class Libraries {
       return "The testkit's transport cannot run on this gRPC. " + missingTransport();
     }
     String grpcAdvice =
-        "Unix sockets need one version of gRPC, 1.60 or later, and found %s. Import io.grpc:grpc-bom"
+        "Unix sockets need one version of gRPC, 1.75 or later, and found %s. Import io.grpc:grpc-bom"
             .formatted(jarsOf(GRPC_API, "io.grpc.internal.GrpcUtil", GRPC_NETTY, GRPC_SHADED));
     if (jarsOf(GRPC_NETTY).isEmpty()) {
       return grpcAdvice; // grpc-netty-shaded contains its own Netty.
