@@ -20,9 +20,9 @@ updates:
       - dependency-name: io.grpc:grpc-core
       - dependency-name: io.grpc:grpc-netty*
       - dependency-name: io.grpc:grpc-util
-      # Code generated for 3.25 loads on every later runtime. The other way round it does not.
+      # csi-health-proto is built with protobuf 3.25, and its POM says why. Dependabot would raise that version too,
+      # so update protobuf.version by hand.
       - dependency-name: com.google.protobuf:*
-        versions: [">=3.26"]
       # Prints a notice into the log of every user's tests.
       - dependency-name: net.jqwik:*
         versions: [">=1.10"]

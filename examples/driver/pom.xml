@@ -13,6 +13,10 @@
   <name>CSI health: example driver</name>
   <description>A small CSI driver with its own csi.proto, to which health is added</description>
 
+  <properties>
+    <generated-messages.phase>process-sources</generated-messages.phase>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.github.csihealth</groupId>

@@ -8,6 +8,7 @@ import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.testkit.driver.CsiMethods;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,7 @@ class SecretsTest {
   @Test
   void aDriverThatRejectsCallsWithoutSecretsIsNotBlamed() {
     for (var method :
-        List.of(
+        List.<MethodDescriptor<?, ?>>of(
             ControllerGrpc.getCreateVolumeMethod(),
             CsiMethods.GET_VOLUME_HEALTH,
             CsiMethods.LIST_VOLUME_HEALTH)) {

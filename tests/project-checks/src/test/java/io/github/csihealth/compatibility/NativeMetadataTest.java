@@ -7,8 +7,9 @@ import static io.github.csihealth.testkit.support.NativeMetadata.entry;
 
 import com.google.common.collect.Streams;
 import com.google.common.graph.Traverser;
+import com.google.protobuf.DescriptorProtos;
 import com.google.protobuf.DescriptorProtos.FieldOptions;
-import com.google.protobuf.GeneratedMessageV3;
+import com.google.protobuf.GeneratedMessage;
 import com.google.protobuf.ProtocolMessageEnum;
 import io.github.csihealth.csi.v1.CsiProto;
 import io.github.csihealth.testkit.support.NativeMetadata;
@@ -77,10 +78,20 @@ class NativeMetadataTest {
   private static boolean isGenerated(Class<?> type) {
     return !Modifier.isAbstract(type.getModifiers())
         && Stream.of(
-                GeneratedMessageV3.class,
-                GeneratedMessageV3.Builder.class,
-                ProtocolMessageEnum.class)
+                GeneratedMessage.class, GeneratedMessage.Builder.class, ProtocolMessageEnum.class)
             .anyMatch(base -> base.isAssignableFrom(type));
+  }
+
+  @Test
+  void theFieldOptionsOfProtobuf4HaveTheirEntries() throws IOException {
+    // Four classes and those nested in them, except the OrBuilders and Verifiers.
+    String optionClasses =
+        ".*\\$(FieldOptions|FeatureSet|JavaFeatures|Edition)(\\$[A-Z]\\w*)*(?<!OrBuilder|Verifier)";
+
+    PROTO.assertGenerated(
+        "protobuf-4",
+        classesBeside(DescriptorProtos.class, optionClasses)
+            .map(type -> entry(type.getName(), List.of("allPublicMethods"))));
   }
 
   /**

@@ -5,14 +5,12 @@ import static io.github.csihealth.testkit.support.NativeMetadata.classesBeside;
 import static io.github.csihealth.testkit.support.NativeMetadata.entry;
 import static io.github.csihealth.testkit.support.NativeMetadata.isAnnotatedFrom;
 
-import com.google.protobuf.DescriptorProtos;
 import io.github.csihealth.examples.monitor.base.Version;
 import io.github.csihealth.examples.monitor.node.lease.NodeReport;
 import io.github.csihealth.examples.monitor.status.inventory.VolumeEntry;
 import io.github.csihealth.testkit.support.NativeMetadata;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -36,20 +34,6 @@ class MonitorMetadataTest {
         "monitor",
         Stream.concat(annotated, UNANNOTATED.stream())
             .map(type -> entry(type.getName(), ALL_MEMBERS)));
-  }
-
-  /** The generated file is in csi-health-proto, but only the monitor is built with protobuf 4. */
-  @Test
-  void theFieldOptionsOfProtobuf4HaveTheirEntries() throws IOException {
-    // Four classes and those nested in them, except the OrBuilders and Verifiers.
-    String optionClasses =
-        ".*\\$(FieldOptions|FeatureSet|JavaFeatures|Edition)(\\$[A-Z]\\w*)*(?<!OrBuilder|Verifier)";
-
-    new NativeMetadata(Path.of("../../csi-health-proto"))
-        .assertGenerated(
-            "protobuf-4",
-            classesBeside(DescriptorProtos.class, optionClasses)
-                .map(type -> entry(type.getName(), List.of("allPublicMethods"))));
   }
 
   @Test
