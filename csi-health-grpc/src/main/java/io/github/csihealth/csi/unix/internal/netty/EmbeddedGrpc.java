@@ -21,6 +21,9 @@ import java.util.logging.Logger;
  */
 public final class EmbeddedGrpc implements TransportProvider {
   static {
+    // Netty 4.1 would use sun.misc.Unsafe, for which Java prints a warning. The testkit's build
+    // relocates the name of this property too, so the application's Netty does not see it.
+    System.setProperty("io.netty.noUnsafe", "true");
     // gRPC creates its default registries on first use, and would then warn that grpc-core is
     // missing.
     var _ =
