@@ -26,9 +26,6 @@ updates:
       # Prints a notice into the log of every user's tests.
       - dependency-name: net.jqwik:*
         versions: [">=1.10"]
-      # The testkit works with 5.11 and later, and with 6, because it is built with 5.
-      - dependency-name: org.junit*
-        versions: [">=6"]
       # These need Maven 4.
       - dependency-name: org.apache.maven:maven-core
         versions: [">=4"]
@@ -45,8 +42,6 @@ updates:
       - dependency-name: io.github.csihealth:*
       - dependency-name: net.jqwik:*
         versions: [">=1.10"]
-      - dependency-name: org.junit*
-        versions: [">=6"]
       - dependency-name: org.apache.maven.plugins:*
         versions: [">=4"]
 
@@ -57,8 +52,6 @@ updates:
     ignore:
       # The reasons are above.
       - dependency-name: io.github.csihealth:*
-      - dependency-name: org.junit*
-        versions: [">=6"]
       - dependency-name: org.apache.maven.plugins:*
         versions: [">=4"]
       # The Java Operator SDK is built for fabric8 7. On 8, it cannot remove a finalizer.

@@ -33,6 +33,7 @@ class RedactedTextSearchTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      quoteCharacter = '"',
       value = {
         // text | redacted
         "no user with s3cret-Pw!       | no user with ***",

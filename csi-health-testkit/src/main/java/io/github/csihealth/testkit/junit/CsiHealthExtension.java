@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.junit;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
+import static java.util.Objects.requireNonNull;
 
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.testkit.ManualClock;
@@ -86,10 +87,11 @@ public final class CsiHealthExtension implements ParameterResolver {
     return getOrCreate(parameter.getParameter().getType(), context.getStore(NAMESPACE));
   }
 
+  @SuppressWarnings("deprecation") // JUnit 5 lacks computeIfAbsent.
   private <T> T getOrCreate(Class<T> type, Store store) {
     Resource resource =
         store.getOrComputeIfAbsent(type, key -> create(type, store), Resource.class);
-    return type.cast(resource.value());
+    return type.cast(requireNonNull(resource).value());
   }
 
   private Resource create(Class<?> type, Store store) {

@@ -94,6 +94,7 @@ class CommandLineTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      quoteCharacter = '"',
       value = {
         "start | 'start'",
         "run --leader-elect | '--leader-elect'",

@@ -118,6 +118,7 @@ class KubeconfigTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      quoteCharacter = '"',
       useHeadersInDisplayName = true,
       textBlock =
           """
