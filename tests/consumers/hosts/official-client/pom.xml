@@ -10,7 +10,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <client.version>27.0.1</client.version>
+    <client.version>28.0.0</client.version>
   </properties>
 
   <dependencies>

@@ -34,7 +34,7 @@
     <dependency>
       <groupId>io.kubernetes</groupId>
       <artifactId>client-java</artifactId>
-      <version>27.0.1</version>
+      <version>28.0.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
