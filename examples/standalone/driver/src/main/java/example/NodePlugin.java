@@ -21,7 +21,6 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 
 /** The Node service, which reports whether this node can reach the data of its disks. */
 class NodePlugin extends NodeGrpc.NodeImplBase {
@@ -56,8 +55,8 @@ class NodePlugin extends NodeGrpc.NodeImplBase {
   }
 
   /** Returns this service with the node's health RPCs added. */
-  ServerServiceDefinition withHealth(Executor threads) {
-    return HealthService.on(threads)
+  ServerServiceDefinition withHealth() {
+    return HealthService.of()
         .nodeVolumes(this::healthOfVolume)
         .storage(request -> healthOfStorage())
         .addTo(bindService());

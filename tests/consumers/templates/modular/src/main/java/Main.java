@@ -28,7 +28,7 @@ class Main {
   private static void pollDriver(Path folder) throws Exception {
     var endpoint = UnixEndpoint.parse(folder.resolve("csi.sock").toString());
     var disks = Map.of("disk-1", VolumeHealthReport.HEALTHY);
-    try (var server = new DiskDriver(disks).start(endpoint, task -> new Thread(task).start());
+    try (var server = new DiskDriver(disks).start(endpoint);
         var client = UnixChannel.dial(endpoint)) {
       var poller = HealthPoller.on(client.channel());
       if (!poller.poll(disks.keySet(), List.of("disk-1")).equals(disks)) {

@@ -64,7 +64,9 @@ class LongestDurationTest {
         "HealthPoller.spreadOver",
             () -> assertPolls(channel -> HealthPoller.on(channel, TEN_MINUTES).spreadOver(FOREVER)),
         "NodeHealthPoller.on", this::nodePollerPolls,
-        "HealthService.on", this::serviceCallsItsSource,
+        "HealthService.of", () -> assertCallsItsSource(HealthService.of(FOREVER)),
+        "HealthService.on",
+            () -> assertCallsItsSource(HealthService.on(task -> new Thread(task).start(), FOREVER)),
         "HealthService.scanInBackground", this::serviceServesItsScan,
         "UnixServer.stop", this::serverWaitsForARunningCall);
   }
@@ -127,10 +129,8 @@ class LongestDurationTest {
     }
   }
 
-  private void serviceCallsItsSource() throws Exception {
-    var service =
-        HealthService.on(task -> new Thread(task).start(), FOREVER)
-            .volumes(request -> Optional.of(LOST));
+  private static void assertCallsItsSource(HealthService withoutSources) throws Exception {
+    var service = withoutSources.volumes(request -> Optional.of(LOST));
     try (var driver = new Driver(service.addTo(emptyController()))) {
       var poller = HealthPoller.on(driver.channel(), TEN_MINUTES);
       assertThat(poller.poll(List.of("v1"), /* unhealthy= */ List.of()))

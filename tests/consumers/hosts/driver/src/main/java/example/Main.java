@@ -10,7 +10,6 @@ import io.github.csihealth.csi.v1.ControllerGrpc;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /** Serves the health of a directory on a Unix socket, and calls itself. */
@@ -18,10 +17,8 @@ public class Main {
   public static void main(String[] args) throws Exception {
     Path folder = Files.createTempDirectory("driver");
     var endpoint = UnixEndpoint.parse(folder.resolve("csi.sock").toString());
-    var threads = Executors.newCachedThreadPool();
     var health =
-        HealthService.on(threads)
-            .volumes(request -> Optional.of(MountHealth.defaults().check(folder)));
+        HealthService.of().volumes(request -> Optional.of(MountHealth.defaults().check(folder)));
     var controller = health.addTo(new ControllerGrpc.ControllerImplBase() {}.bindService());
     try (var server = UnixServer.builder(endpoint).service(controller).start();
         var client = UnixChannel.dial(endpoint)) {
@@ -34,7 +31,6 @@ public class Main {
         throw new AssertionError(response);
       }
     } finally {
-      threads.shutdown();
       Files.delete(folder);
     }
   }

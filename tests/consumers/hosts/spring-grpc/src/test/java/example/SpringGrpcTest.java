@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
@@ -34,8 +33,7 @@ class SpringGrpcTest {
   static class Driver {
     @Bean
     BindableService controller() {
-      HealthService health =
-          HealthService.on(Executors.newCachedThreadPool()).volumes(request -> Optional.of(SLOW));
+      HealthService health = HealthService.of().volumes(request -> Optional.of(SLOW));
       return () -> health.addTo(new ControllerService().bindService());
     }
   }

@@ -29,7 +29,7 @@ class DeletedDiskTest {
     var disks = new ConcurrentHashMap<>(Map.of("disk-1", HEALTHY, "disk-2", HEALTHY));
     var endpoint = UnixEndpoint.parse(folder.resolve("csi.sock").toString());
     try (var server = InMemoryApiServer.start();
-        var driver = new DiskDriver(disks).start(endpoint, task -> new Thread(task).start());
+        var driver = new DiskDriver(disks).start(endpoint);
         var socket = UnixChannel.dial(endpoint)) {
       server.boundClaim("shop", "deleted", DRIVER, "disk-1");
       server.boundClaim("shop", "healthy", DRIVER, "disk-2");

@@ -77,7 +77,7 @@ class DiskInventoryTest {
   void onlyALookupProvesADeletion() throws Exception {
     created.addAll(List.of("deleted", "unreachable"));
     var endpoint = UnixEndpoint.parse(folder.resolve("csi.sock").toString());
-    try (var server = driver.start(endpoint, Runnable::run);
+    try (var server = driver.start(endpoint);
         var socket = UnixChannel.dial(endpoint)) {
       var health = HealthPoller.on(socket.channel()).poll(created, List.of("b"));
 

@@ -32,7 +32,7 @@ import java.util.concurrent.Executor;
  *
  * <pre>{@code
  * HealthService health =
- *     HealthService.on(threads)
+ *     HealthService.of()
  *         .volumes(request -> backend.disk(request.volumeId()))
  *         .list(request -> backend.disks())
  *         .createdVolumes(() -> createdVolumes)
@@ -76,9 +76,10 @@ import java.util.concurrent.Executor;
  * cleared, and none is added. <b>Only the first 128 bytes of a message are sent</b>, so put what
  * matters first. {@link #volumes} has the rules for reasons and messages.
  *
- * <p>By default, each call of a source has a {@linkplain #on(Executor, Duration) timeout} of 10
- * seconds, and the legacy {@link #volumeConditions VolumeCondition} is not reported. The logger
- * named after this class {@linkplain #addTo logs} what goes wrong.
+ * <p>By default, the sources run on daemon threads of the service, each call of a source has a
+ * {@linkplain #of(Duration) timeout} of 10 seconds, and the legacy {@link #volumeConditions
+ * VolumeCondition} is not reported. The logger named after this class {@linkplain #addTo logs} what
+ * goes wrong.
  *
  * <p>Instances are immutable and thread-safe, so each method that sets an option returns a new one.
  * Error Prone rejects a call that ignores it.
@@ -122,19 +123,17 @@ public final class HealthService {
 
   /**
    * Returns a service without any sources yet, with the default timeout of 10 seconds per call of a
-   * source. {@link #on(Executor, Duration)} describes what happens to a call that hangs.
-   *
-   * @param threads runs the sources. It needs a thread for each call that may hang concurrently, so
-   *     prefer a cached thread pool. It must run each task, or reject it with an exception. If it
-   *     discards a task, as {@code DiscardPolicy} does, all later equal requests fail, such as
-   *     those for that volume
+   * source. {@link #of(Duration)} describes its threads, and what happens to a call that hangs.
    */
-  public static HealthService on(Executor threads) {
-    return on(threads, DEFAULT_TIMEOUT);
+  public static HealthService of() {
+    return of(DEFAULT_TIMEOUT);
   }
 
   /**
    * Returns a service without any sources yet, with the given timeout per call of a source.
+   *
+   * <p>Each call of a source gets a daemon thread of the service, so a call that hangs delays no
+   * other. Idle threads end after a minute, so there is nothing to close.
    *
    * <p>Equal requests share one call of a source. So the source runs in the gRPC {@code Context} of
    * the RPC that started it, but without that RPC's deadline and cancellation. If the source
@@ -154,10 +153,28 @@ public final class HealthService {
    *   <li>While 500 threads are busy, a call that hangs is not retried.
    * </ul>
    *
-   * @param threads runs the sources. It needs a thread for each call that may hang concurrently, so
-   *     prefer a cached thread pool. It must run each task, or reject it with an exception. If it
-   *     discards a task, as {@code DiscardPolicy} does, all later equal requests fail, such as
-   *     those for that volume
+   * @throws IllegalArgumentException if the timeout is not positive
+   */
+  public static HealthService of(Duration timeout) {
+    return on(SourceThreads.newDaemonPool(), timeout);
+  }
+
+  /**
+   * Returns a service like {@link #of()} does, whose sources run on your executor. {@link
+   * #on(Executor, Duration)} says what the executor must do.
+   */
+  public static HealthService on(Executor threads) {
+    return on(threads, DEFAULT_TIMEOUT);
+  }
+
+  /**
+   * Returns a service like {@link #of(Duration)} does, whose sources run on your executor. Use it
+   * if a source needs the state of your framework's threads.
+   *
+   * @param threads runs the sources. It needs a platform thread for each call that may hang
+   *     concurrently, as a cached thread pool has. It must run each task, or reject it with an
+   *     exception. If it discards a task, as {@code DiscardPolicy} does, all later equal requests
+   *     fail, such as those for that volume
    * @throws IllegalArgumentException if the timeout is not positive
    */
   public static HealthService on(Executor threads, Duration timeout) {
@@ -356,9 +373,9 @@ public final class HealthService {
    * <p>A scan belongs to no RPC, so it has no secrets and needs the driver's own credentials. A
    * list request with secrets fails with {@code FAILED_PRECONDITION}.
    *
-   * <p>Scans run on daemon threads of their own. No further scan starts once you shut down the
-   * {@code ExecutorService} that you passed to {@link #on}. Scans also pause after an hour without
-   * a health RPC, until the next one.
+   * <p>Scans run on daemon threads of their own. They pause after an hour without a health RPC,
+   * until the next one. To stop them earlier, pass an {@code ExecutorService} to {@link #on}, and
+   * shut it down.
    *
    * @param maxAge for how long a new fault or a recovery may go unreported. Allow at least three
    *     times the duration of a scan, and keep it well below the time for which operators wait

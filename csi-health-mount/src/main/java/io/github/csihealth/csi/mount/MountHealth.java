@@ -32,7 +32,7 @@ import java.util.function.Function;
  *
  * <pre>{@code
  * var mounts = MountHealth.defaults();
- * HealthService.on(threads).nodeVolumes(mounts).storage(mounts.storageOf("csi.vendor.com")).addTo(node);
+ * HealthService.of().nodeVolumes(mounts).storage(mounts.storageOf("csi.vendor.com")).addTo(node);
  * }</pre>
  *
  * <table class="striped">
@@ -238,10 +238,11 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
    *   <li>You call the source yourself.
    * </ul>
    *
-   * <p>Each request uses two of the executor's threads, so prefer a cached thread pool. If no
-   * second thread is free and the mount has no fault, the driver's check runs after the mount
-   * checks, on their thread. A hung check that ignores its interrupt keeps its thread, and once
-   * such checks hold all threads of a bounded pool, every request fails.
+   * <p>Each request uses two of the executor's threads, which matters only if you pass {@code
+   * HealthService.on} a bounded pool. If no second thread is free and the mount has no fault, the
+   * driver's check runs after the mount checks, on their thread. A hung check that ignores its
+   * interrupt keeps its thread, and once such checks hold all threads of a bounded pool, every
+   * request fails.
    *
    * @param own the driver's check, which returns empty if the driver does not know the volume, and
    *     a fault if it was deleted. It runs in the caller's gRPC {@code Context}. Its hung calls are

@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 
 /**
  * What the examples of a driver take for granted. An example is compiled into a subclass. Nothing
@@ -37,7 +36,6 @@ public abstract class DriverContext {
 
   protected final Backend backend = new Backend();
   protected final Set<String> createdVolumes = Set.of("vol-1", "vol-2");
-  protected final Executor threads = task -> new Thread(task).start();
   protected final BindableService identity = new Identity();
   protected final BindableService controller = new Controller();
   protected final BindableService node = new Node();

@@ -57,7 +57,7 @@ abstract class DriverOnFolders extends CopiedDriver {
               .replaceAll("(?m)^import .*", "")
               .replace("\"/volumes\"", '"' + volumes.toString().replace('\\', '/') + '"');
       String startup =
-          "server.addService(FolderHealth.addTo(controller, createdVolumes, threads)); return serve(endpoint);";
+          "server.addService(FolderHealth.addTo(controller, createdVolumes)); return serve(endpoint);";
       started(SnippetDriver.compile(this, startup, "static " + code).start(endpoint));
     }
   }

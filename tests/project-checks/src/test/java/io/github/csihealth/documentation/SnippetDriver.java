@@ -25,7 +25,7 @@ final class SnippetDriver extends CopiedDriver {
     Path page =
         ROOT.resolve(
             "csi-health-grpc/src/main/java/io/github/csihealth/csi/driver/HealthService.java");
-    String startup = example(page, "HealthService.on(") + "return serve(endpoint);";
+    String startup = example(page, "HealthService.of(") + "return serve(endpoint);";
     return new SnippetDriver(folder, startup, example(page, "backend.ping("));
   }
 

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
-import java.util.concurrent.Executor;
 
 /** The template in {@code examples/standalone/driver}, with its file of disks. */
 final class TemplateDriver extends CopiedDriver {
@@ -30,9 +29,8 @@ final class TemplateDriver extends CopiedDriver {
     Object instance =
         constructor.newInstance(
             fileBackend.newInstance(disks), Set.of(volumeId(), otherVolumeId()));
-    var start = driver.getDeclaredMethod("start", UnixEndpoint.class, Executor.class);
-    Executor threads = task -> new Thread(task).start();
-    started((UnixServer) invokeMethod(start, instance, endpoint, threads));
+    var start = driver.getDeclaredMethod("start", UnixEndpoint.class);
+    started((UnixServer) invokeMethod(start, instance, endpoint));
   }
 
   @Override

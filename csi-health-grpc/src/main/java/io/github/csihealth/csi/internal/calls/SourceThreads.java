@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.BiConsumer;
 
 /**
@@ -64,12 +66,25 @@ public final class SourceThreads {
 
   /** Returns threads that end with their task, and never keep the JVM alive. */
   public static SourceThreads daemons() {
+    ThreadFactory factory = daemonFactory("csi-health-scan");
+    return new SourceThreads(task -> factory.newThread(task).start());
+  }
+
+  /**
+   * Returns a pool with a thread for each concurrent task. The threads are not virtual, because a
+   * call that hangs in a file system would keep the carrier that other virtual threads need.
+   */
+  public static Executor newDaemonPool() {
+    return Executors.newCachedThreadPool(daemonFactory("csi-health-source"));
+  }
+
+  private static ThreadFactory daemonFactory(String name) {
     ClassLoader driverClasses = Thread.currentThread().getContextClassLoader();
-    return new SourceThreads(task -> {
-      Thread thread = Thread.ofPlatform().name("csi-health-scan").daemon().unstarted(task);
-      thread.setContextClassLoader(driverClasses); // A timer's thread starts it, and has another.
-      thread.start();
-    });
+    return task -> {
+      Thread thread = Thread.ofPlatform().name(name).daemon().unstarted(task);
+      thread.setContextClassLoader(driverClasses); // The thread that starts it may have another.
+      return thread;
+    };
   }
 
   /** Returns whether the executor is an {@link ExecutorService} that has been shut down. */

@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 
 /**
  * The health part of a CSI controller plugin that needs no monitor sidecar: it writes PVC health,
@@ -59,7 +58,7 @@ final class SelfMonitoringDriver {
    */
   static UnixServer serve(UnixEndpoint endpoint, VendorApi vendor) throws IOException {
     HealthService health =
-        HealthService.on(Executors.newCachedThreadPool())
+        HealthService.of()
             .volumes(request -> healthOf(vendor, request.volumeId()))
             .list(request ->
                 Maps.filterValues(

@@ -6,7 +6,6 @@ import io.github.csihealth.csi.unix.UnixServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.Executors;
 
 /**
  * A CSI driver whose volumes are folders. Its services have no health code: this class adds the
@@ -41,7 +40,7 @@ public final class FolderDriver {
     var volumes = new VolumeFolders(root);
     var files = new HealthFiles(volumes);
     HealthService health =
-        HealthService.on(Executors.newCachedThreadPool())
+        HealthService.of()
             .volumes(files::ofVolume)
             .list(files::ofAllVolumes)
             .createdVolumes(volumes::createdIds)
