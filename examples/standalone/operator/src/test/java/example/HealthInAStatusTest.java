@@ -101,8 +101,8 @@ class HealthInAStatusTest {
 
       var json = new ObjectMapper();
       assertFits(
-          json.readTree(server.list("reports").get(0)).get("status"),
-          json.readTree(server.list("customresourcedefinitions").get(0))
+          json.readTree(server.list("reports").getFirst()).get("status"),
+          json.readTree(server.list("customresourcedefinitions").getFirst())
               .at("/spec/versions/0/schema/openAPIV3Schema/properties/status"));
     }
   }

@@ -42,7 +42,8 @@ class DocumentationExamplesTest {
       var members = new ArrayList<String>();
       for (String code : examples(page)) {
         if (code.startsWith("import ")) {
-          String file = name + "-" + sources.size() + ".java"; // Errors then name the page.
+          // Errors then name the page. A compact source file needs a name that a class can have.
+          String file = name.replaceAll("\\W", "_") + "_" + sources.size() + ".java";
           sources.add(Files.writeString(folder.resolve(file), code));
         } else {
           members.add(asMember(code, members.size()));
