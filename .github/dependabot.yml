@@ -54,7 +54,7 @@ updates:
       - dependency-name: io.github.csihealth:*
       - dependency-name: org.apache.maven.plugins:*
         versions: [">=4"]
-      # The Java Operator SDK is built for fabric8 7. On 8, it cannot remove a finalizer.
+      # The Java Operator SDK 5.5 is built for fabric8 7, and cannot remove a finalizer on 8. Version 5.7.1 is built for 8.
       # Copy each update to java-operator-sdk.fabric8.version in the root POM.
       - dependency-name: io.fabric8:*
         versions: [">=8"]

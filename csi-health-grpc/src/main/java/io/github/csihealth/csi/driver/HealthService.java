@@ -428,9 +428,9 @@ public final class HealthService {
    * check a shorter timeout, as described for {@link #storage}.
    *
    * <p>Reasons and messages are truncated to 128 bytes, and unknown health is sent as described for
-   * {@link #volumes}. The kubelet ignores the entry {@code HealthUnknown}, so it is the repeated
-   * conditions that keep a fault stored while its check fails. This RPC does not mark them with
-   * {@code LastKnownHealth}.
+   * {@link #volumes}. Kubelet v1.37 ignores the entry {@code HealthUnknown}, and v1.38 stores it as
+   * {@code Unknown/HealthUnknown}. With both, it is the repeated conditions that keep a fault
+   * stored while its check fails. This RPC does not mark them with {@code LastKnownHealth}.
    *
    * @param source returns the health of the requested volume as seen from this node, or empty if
    *     the node does not know the volume, which fails the RPC with {@code NOT_FOUND}
