@@ -81,7 +81,6 @@ record FilesystemCheck(Path path, Mount mount, DirectoryHistory history, CheckOp
    * Opens the directory, which bypasses attribute caches, unlike stat. The directory is not listed,
    * because that would update its access time.
    */
-  @SuppressWarnings("try")
   private VolumeHealthReport openDirectory() {
     try (var _ = Files.newDirectoryStream(path)) {
       history.recordOpen();

@@ -114,7 +114,6 @@ public final class IdleLimitedStream extends InputStream {
     }
   }
 
-  @SuppressWarnings("try") // The body is only closed.
   private void abortAndClose() {
     try (var _ = response.body()) {
       response.abort().run();

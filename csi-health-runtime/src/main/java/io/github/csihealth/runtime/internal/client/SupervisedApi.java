@@ -36,7 +36,6 @@ public record SupervisedApi(KubernetesApi api, Supervisor supervisor) implements
     return new SupervisedApi(api.withOwnConnections(), supervisor);
   }
 
-  @SuppressWarnings("try") // The task is supervised until it is closed.
   private <T> T supervise(Request<T> request) throws IOException, InterruptedException {
     try (var _ = supervisor.begin("a request of the Kubernetes client")) {
       return request.send();

@@ -30,7 +30,6 @@ final class PollLoop {
   }
 
   /** Polls until the thread is interrupted. */
-  @SuppressWarnings("try") // The task is supervised until it is closed.
   void run() throws MonitorException, InterruptedException {
     try (var _ = context.beginTask()) {
       while (true) {

@@ -70,7 +70,6 @@ final class SupervisedLogger implements System.Logger {
     }
   }
 
-  @SuppressWarnings("try") // The task is supervised until it is closed.
   private void supervise(Runnable call) {
     try (var _ = supervisor.begin("the logger")) {
       call.run();

@@ -106,7 +106,6 @@ public final class Supervisor {
    *
    * @param detail returns the text to append to that log message, such as the callback's argument
    */
-  @SuppressWarnings("try") // The task is supervised until it is closed.
   public void callLoggingFailure(String name, Supplier<String> detail, Runnable callback) {
     try (var _ = begin(name)) {
       callback.run();

@@ -168,12 +168,11 @@ final class NodeCommand implements Callable<Integer> {
         namespace, ownerName, Strings.nullToEmpty(System.getenv("POD_UID")));
   }
 
-  @SuppressWarnings("try") // The HTTP server only needs to stay open.
   private void run(NodeAgent.Settings settings) throws Exception {
     Path kubeconfig = kubeconfigFlag.path();
     try (ApiConnection connection = ApiConnection.open(kubeconfig);
         var agent = new NodeAgent(connection, settings, Optional.of(leaseFor(connection)));
-        var pages = startHttpServerIfEnabled(agent)) {
+        var _ = startHttpServerIfEnabled(agent)) {
       agent.run();
     }
   }

@@ -114,12 +114,11 @@ public final class Sidecar {
   }
 
   /** Runs until its thread is interrupted. */
-  @SuppressWarnings("try") // The HTTP server only needs to stay open.
   public void run() throws Exception {
     Optional<Metrics> metrics =
         flags.httpEndpoint().isEmpty() ? Optional.empty() : Optional.of(new Metrics());
     try (ApiConnection connection = ApiConnection.open(flags.kubeconfig());
-        var pages = startHttpServerIfEnabled(metrics);
+        var _ = startHttpServerIfEnabled(metrics);
         var socket = UnixChannel.dial(flags.csiAddress())) {
       Driver driver = awaitDriver(socket);
       LOG.info("driver {} is on {}", driver.name(), flags.csiAddress());
