@@ -57,7 +57,7 @@ class FolderDriverIT {
   private static Process start(String jar, String... arguments) throws IOException {
     var words = new ArrayList<String>();
     words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    words.addAll(List.of("-jar", jar));
+    words.addAll(List.of("--sun-misc-unsafe-memory-access=deny", "-jar", jar));
     words.addAll(List.of(arguments));
     return new ProcessBuilder(words).redirectError(ProcessBuilder.Redirect.INHERIT).start();
   }
